@@ -122,6 +122,7 @@ func (ch *Charge) meter(now time.Time) {
 	}
 	ch.meterGaps()
 	unserved := ch.unservedSince(now)
+	ch.saveOpenGap(unserved, now)
 	for stay := range ch.stays {
 		stay.Unserved(unserved)
 		ch.noteMedia(stay)

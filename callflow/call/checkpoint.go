@@ -229,8 +229,8 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if cp.Migration.pending() {
 		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
 	}
-	c.Charge.restoreGaps(cp.Gaps)
 	c.Charge.orphan(&cp.Snapshot, signs)
+	c.Charge.restoreGaps(&cp.Snapshot)
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}

@@ -24,6 +24,8 @@ type interruptions struct {
 	latest store.Gap  // it may be too short so far
 	// replicated is the sum of the gaps when meterGaps last took a checkpoint.
 	replicated time.Duration
+	// savedOpen is set if the last checkpoint has an outage that had not ended.
+	savedOpen bool
 	// orphaned is since when a restored call has had no node. Unlike Failover.LastAlive it ignores the
 	// endpoint's silence, which is no fault of ours.
 	orphaned time.Time
@@ -67,26 +69,45 @@ func (ch *Charge) unservedSince(now time.Time) time.Time {
 type SavedGap struct {
 	From  time.Duration `json:"From"`
 	Until time.Duration `json:"Until"`
+	// Open is set if it had not ended. Its end then causes another checkpoint.
+	Open bool `json:"Open,omitempty"`
 }
 
-// saveGaps includes an outage that still lasts, but only until now: the checkpoint may be restored long after its end.
+// saveGaps includes an outage that still lasts.
 func (ch *Charge) saveGaps(now time.Time) (saved []SavedGap) {
 	c := ch.call
 	if !c.Answered() {
 		return nil
 	}
 	for _, g := range ch.interruptions.gaps {
-		saved = append(saved, SavedGap{g.From.Sub(c.answeredAt), g.Until.Sub(c.answeredAt)})
+		saved = append(saved, SavedGap{From: g.From.Sub(c.answeredAt), Until: g.Until.Sub(c.answeredAt)})
 	}
-	if since := ch.unservedSince(now); !since.IsZero() {
-		saved = append(saved, SavedGap{since.Sub(c.answeredAt), now.Sub(c.answeredAt)})
+	since := ch.unservedSince(now)
+	ch.interruptions.savedOpen = !since.IsZero()
+	if !since.IsZero() {
+		saved = append(saved, SavedGap{From: since.Sub(c.answeredAt), Until: now.Sub(c.answeredAt), Open: true})
 	}
 	return saved
 }
 
-func (ch *Charge) restoreGaps(saved []SavedGap) {
-	for _, g := range saved {
-		ch.Interrupted(ch.call.answeredAt.Add(g.From), ch.call.answeredAt.Add(g.Until))
+// saveOpenGap takes a checkpoint when an outage has begun or ended.
+func (ch *Charge) saveOpenGap(since, now time.Time) {
+	f, i := &ch.call.Failover, &ch.interruptions
+	begun, ended := !i.savedOpen && !since.IsZero() && now.Sub(since) >= ending.MinOutage, i.savedOpen && since.IsZero()
+	if (begun || ended) && ch.call.Answered() && f.Outage() == 0 {
+		i.savedOpen = begun
+		f.Save()
+	}
+}
+
+// restoreGaps follows orphan. An open outage has lasted until its node was lost, unless the checkpoint is a stale copy.
+func (ch *Charge) restoreGaps(s *Snapshot) {
+	answeredAt := ch.call.answeredAt
+	for _, g := range s.Gaps {
+		if g.Open && !s.Migration.Stale {
+			g.Until = max(g.Until, min(ch.interruptions.orphaned.Sub(answeredAt), g.From+maxUnserved))
+		}
+		ch.Interrupted(answeredAt.Add(g.From), answeredAt.Add(g.Until))
 	}
 }
 

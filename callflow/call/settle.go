@@ -42,7 +42,7 @@ func (ch *Charge) evidence(at time.Time, cause store.ReleaseCause) ending.Eviden
 		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: c.isWaived(),
 		Unacknowledged: ch.Stay != nil && c.Answered() && c.Leg.Presence().MissedAnswer(),
 		SilentSince:    Earliest(ch.silentSince, c.Leg.Presence().WithheldSince()),
-		StalledSince:   c.Failover.stalledSince(), LastStall: ch.noteStall(),
+		StalledSince:   c.Failover.owner().StalledSince(c.Failover.sharedFacts()), LastStall: ch.noteStall(),
 	}
 	if c.Failover.site.doubtful() {
 		e.Owner = ending.Doubtful

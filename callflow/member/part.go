@@ -216,7 +216,9 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		}
 		return m.releasing(e.Cause)
 	case call.Disconnected:
-		m.outage.observe() // it may have ended since the last tick
+		if m.outage.lasts() { // it may have ended since the last tick
+			m.outage.observe()
+		}
 		m.outage.verifyEnd()
 		m.disconnected(e)
 	case call.MediaTimeout:

@@ -272,6 +272,7 @@ func (t *trial) checkBills() {
 	var records []v1.XDR
 	list := t.do("beta-1", "xdrs", "list", "--from", t.began.UTC().Format(time.RFC3339), "-o", "json")
 	t.must(json.Unmarshal([]byte(list), &records))
+	details := map[key]string{}
 	for _, r := range records {
 		if !r.Correction.At.IsZero() {
 			r.DurationSeconds, r.EndedAt = r.Correction.DurationSeconds, r.Correction.EndedAt
@@ -281,12 +282,14 @@ func (t *trial) checkBills() {
 			lasted += free
 		}
 		if r.StartedAt.After(t.began) {
-			billed[keyOf(r.Called, r.Service, r.Ingress.Site)] += lasted
+			k := keyOf(r.Called, r.Service, r.Ingress.Site)
+			billed[k] += lasted
+			details[k] += fmt.Sprintf("\n%v to %v: %d s, %s", r.StartedAt, r.EndedAt, r.DurationSeconds, r.Cause)
 		}
 	}
 	for k, d := range want {
 		if (billed[k] - d).Abs() > billTolerance {
-			t.Errorf("the call %v lasted %v, and is billed as %v", k, d, billed[k])
+			t.Errorf("the call %v lasted %v, and is billed as %v%s", k, d, billed[k], details[k])
 		}
 	}
 	for k, d := range billed {

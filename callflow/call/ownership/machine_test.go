@@ -176,3 +176,15 @@ func TestATakeoverStaysWithinReachOfAStalledOwner(t *testing.T) {
 		s.Predecessor.Restarted = true
 	}
 }
+
+func TestRTPDisprovesAStallBeforeTheNextTick(t *testing.T) {
+	s := ownedCall(t)
+	s.after(20*time.Second).on(Paused{Since: t0}, Owned)
+	s.after(5 * time.Second)
+	for quiet, want := range map[time.Duration]time.Time{0: {}, 4500 * time.Millisecond: t0} {
+		s.Endpoint.Quiet = quiet
+		if got := s.machine.StalledSince(s.Facts); !got.Equal(want) {
+			t.Errorf("quiet for %v: stalled since %v, want %v", quiet, got, want)
+		}
+	}
+}

@@ -24,6 +24,19 @@ type stall struct {
 // Stall returns the last stall. since is zero if the call is known to have survived it.
 func (m *Machine) Stall() (since, until time.Time) { return m.stall.since, m.stall.until }
 
+// StalledSince is the beginning of Stall for a call that ends now. It is zero if RTP has arrived since, even though no tick has seen that.
+func (m *Machine) StalledSince(f Facts) time.Time {
+	if m.stall.outlived(f.Now, f.Endpoint) && !f.Address.Missing {
+		return time.Time{}
+	}
+	return m.stall.since
+}
+
+// outlived reports whether the endpoint has sent RTP that cannot have waited in a socket during the stall.
+func (s *stall) outlived(now time.Time, e Endpoint) bool {
+	return now.Sub(s.until)-backlogTime > e.Quiet
+}
+
 func (s *stall) note(since, until time.Time) { s.since, s.until = earliest(s.since, since), until }
 
 func (m *Machine) thawed(f Facts, since time.Time) []Effect {
@@ -60,7 +73,7 @@ func (s *stall) tick(f Facts, turnBegan time.Time) []Effect {
 	knowsDialog := e.Confirmed && turnBegan.Sub(f.AnsweredAt) > backlogTime // a request that overtakes the answer would get a 481
 	switch after := turnBegan.Sub(s.until); {
 	case s.since.IsZero():
-	case after-backlogTime > e.Quiet || e.Excused && after > SilentTime:
+	case s.outlived(turnBegan, e) || e.Excused && after > SilentTime:
 		s.since = time.Time{}
 	case after > backlogTime && e.Quiet > backlogTime && !s.asked.Equal(s.until) && knowsDialog:
 		s.asked = s.until

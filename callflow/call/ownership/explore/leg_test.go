@@ -406,7 +406,8 @@ func (l *leg) release(silence time.Duration) {
 // end is call.Charge.Settle.
 func (l *leg) end(silence time.Duration) {
 	e := ending.Evidence{At: l.clock, SilentSince: l.clock.Add(-silence), LastStall: l.lastStall}
-	if e.StalledSince, _ = l.machine.Stall(); l.machine.InDoubt(l.facts()) {
+	e.StalledSince = l.machine.StalledSince(l.facts())
+	if l.machine.InDoubt(l.facts()) {
 		e.Owner = ending.Doubtful
 	}
 	l.record(e)
