@@ -20,7 +20,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-type accountResource struct {
+// AccountResource serves the operations on accounts and their ledgers.
+type AccountResource struct {
 	store interface {
 		lookup.Store
 		backend.Accounts
@@ -31,8 +32,8 @@ type accountResource struct {
 	now     func() time.Time
 }
 
-func NewAccountResource(s *rest.Server) accountResource {
-	return accountResource{store: s.Store, leases: s.Leases, events: s.Events, country: s.Country, now: s.Now}
+func NewAccountResource(s *rest.Server) AccountResource {
+	return AccountResource{store: s.Store, leases: s.Leases, events: s.Events, country: s.Country, now: s.Now}
 }
 
 func registerAccounts(s *rest.Server) {
@@ -96,6 +97,7 @@ func showAccount(ctx context.Context, db lookup.Store, country telephone.Country
 	return lookup.Labelled(ctx, db, accountViewIn(country)(a), accountLabels(auth.CallerOf(ctx)))
 }
 
+// EntryView returns a function that converts ledger entries, whose amounts are in the given currency.
 func EntryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
 	return func(e store.LedgerEntry) v1.LedgerEntry {
 		return v1.LedgerEntry{ID: string(e.ID), AccountID: string(e.AccountID), At: e.At, Kind: string(e.Kind), Amount: e.Amount,
@@ -103,7 +105,7 @@ func EntryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
 	}
 }
 
-func (h accountResource) ListAccounts(ctx context.Context, scope store.Scope, in *struct {
+func (h AccountResource) ListAccounts(ctx context.Context, scope store.Scope, in *struct {
 	rest.Tenant
 	rest.WithRemoved
 	rest.SearchPaging
@@ -118,6 +120,7 @@ func (h accountResource) ListAccounts(ctx context.Context, scope store.Scope, in
 	return out, lookup.FillLabels(ctx, h.store, out.Body.Items, accountLabels(auth.CallerOf(ctx)))
 }
 
+// AddAccount validates a new account and adds it to the draft.
 func AddAccount(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewAccount }) (*rest.Reply[v1.Account], error) {
 	b := in.Body
 	tariff, err := lookup.Tariff(ctx, d, b.TariffID)
@@ -154,15 +157,15 @@ func AddAccount(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewAcc
 	return showAccount(ctx, d, d.Country, a)
 }
 
-func (h accountResource) account(ctx context.Context, idOrName string) (store.Account, error) {
+func (h AccountResource) account(ctx context.Context, idOrName string) (store.Account, error) {
 	return lookup.Account(ctx, h.store, idOrName)
 }
 
-func (h accountResource) getAccount(ctx context.Context, a store.Account, _ *lookup.InAccount) (*rest.Reply[v1.Account], error) {
+func (h AccountResource) getAccount(ctx context.Context, a store.Account, _ *lookup.InAccount) (*rest.Reply[v1.Account], error) {
 	return showAccount(ctx, h.store, h.country, a)
 }
 
-func (h accountResource) removeAccount(ctx context.Context, a store.Account, _ *lookup.InAccount) (*rest.Empty, error) {
+func (h AccountResource) removeAccount(ctx context.Context, a store.Account, _ *lookup.InAccount) (*rest.Empty, error) {
 	if !a.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "account %q is already removed", a.Name)
 	}
@@ -170,7 +173,7 @@ func (h accountResource) removeAccount(ctx context.Context, a store.Account, _ *
 	return &rest.Empty{}, h.store.DeleteAccount(ctx, a.ID, h.now())
 }
 
-func (h accountResource) restoreAccount(ctx context.Context, in *lookup.InAccount) (*rest.Reply[v1.Account], error) {
+func (h AccountResource) restoreAccount(ctx context.Context, in *lookup.InAccount) (*rest.Reply[v1.Account], error) {
 	a, err := lookup.Account(ctx, h.store, in.Account)
 	if err == nil {
 		err = lookup.Restorable("account", in.Account, a.Name, a.RemovedAt)
@@ -184,6 +187,7 @@ func (h accountResource) restoreAccount(ctx context.Context, in *lookup.InAccoun
 	return showAccount(ctx, h.store, h.country, a)
 }
 
+// EditAccount changes, in the draft, the fields that the request contains.
 func EditAccount(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InAccount
 	Body v1.AccountLimits
@@ -301,7 +305,7 @@ func amountOrNone(name string, text *string) (**money.Amount, error) {
 	return &amount, nil
 }
 
-func (h accountResource) listEntries(ctx context.Context, a store.Account, in *struct {
+func (h AccountResource) listEntries(ctx context.Context, a store.Account, in *struct {
 	lookup.InAccount
 	rest.Recent
 	rest.Paging
@@ -326,7 +330,7 @@ type poster func(ctx context.Context, id store.EntryID, account store.AccountID,
 	reason, author string) (store.LedgerEntry, error)
 
 // post is the handler that makes entries of a kind.
-func (h accountResource) post(make poster) func(context.Context, *entryRequest) (*rest.Reply[v1.LedgerEntry], error) {
+func (h AccountResource) post(make poster) func(context.Context, *entryRequest) (*rest.Reply[v1.LedgerEntry], error) {
 	return func(ctx context.Context, in *entryRequest) (*rest.Reply[v1.LedgerEntry], error) {
 		a, err := h.payable(ctx, in)
 		if err != nil {
@@ -347,7 +351,7 @@ func (h accountResource) post(make poster) func(context.Context, *entryRequest) 
 }
 
 // payable is the account of an entry, if the entry is in its currency.
-func (h accountResource) payable(ctx context.Context, in *entryRequest) (store.Account, error) {
+func (h AccountResource) payable(ctx context.Context, in *entryRequest) (store.Account, error) {
 	a, err := lookup.Account(ctx, h.store, in.Account)
 	if err == nil {
 		rest.SetAuditObject(ctx, store.Object{Kind: "account", ID: string(a.ID), Name: a.Name}, a.CustomerID)

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-type customerResource struct {
+type CustomerResource struct {
 	store interface {
 		lookup.Store
 		store.Customers
@@ -23,8 +23,8 @@ type customerResource struct {
 	now func() time.Time
 }
 
-func NewCustomerResource(s *rest.Server) customerResource {
-	return customerResource{store: s.Store, now: s.Now}
+func NewCustomerResource(s *rest.Server) CustomerResource {
+	return CustomerResource{store: s.Store, now: s.Now}
 }
 
 func registerCustomers(s *rest.Server) {
@@ -54,7 +54,7 @@ func CustomerView(c store.Customer) v1.Customer {
 	return v1.Customer{ID: string(c.ID), Name: c.Name, BlockedBy: string(c.BlockedBy), CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
 }
 
-func (h customerResource) ListCustomers(ctx context.Context, in *struct {
+func (h CustomerResource) ListCustomers(ctx context.Context, in *struct {
 	rest.ByName
 	rest.WithRemoved
 	rest.SearchPaging
@@ -76,6 +76,7 @@ func (h customerResource) ListCustomers(ctx context.Context, in *struct {
 	return rest.PageOf(page, rows, func(c store.Customer) string { return string(c.ID) }, CustomerView), nil
 }
 
+// AddCustomer validates a new customer and adds it to the draft.
 func AddCustomer(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewCustomer }) (*rest.Reply[v1.Customer], error) {
 	name, err := store.CleanName(in.Body.Name)
 	if err != nil {
@@ -88,10 +89,11 @@ func AddCustomer(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewCu
 	return &rest.Reply[v1.Customer]{Body: CustomerView(c)}, nil
 }
 
-func (h customerResource) getCustomer(_ context.Context, c store.Customer, _ *lookup.InCustomer) (*rest.Reply[v1.Customer], error) {
+func (h CustomerResource) getCustomer(_ context.Context, c store.Customer, _ *lookup.InCustomer) (*rest.Reply[v1.Customer], error) {
 	return &rest.Reply[v1.Customer]{Body: CustomerView(c)}, nil
 }
 
+// EditCustomer changes, in the draft, the fields that the request contains.
 func EditCustomer(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InCustomer
 	Body v1.Rename
@@ -110,14 +112,14 @@ func EditCustomer(ctx context.Context, d *drafts.Draft, in *struct {
 	return &rest.Reply[v1.Customer]{Body: CustomerView(c)}, nil
 }
 
-func (h customerResource) removeCustomer(ctx context.Context, c store.Customer, _ *lookup.InCustomer) (*rest.Empty, error) {
+func (h CustomerResource) removeCustomer(ctx context.Context, c store.Customer, _ *lookup.InCustomer) (*rest.Empty, error) {
 	if !c.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "customer %q is already removed", c.Name)
 	}
 	return &rest.Empty{}, h.store.DeleteCustomer(ctx, c.ID, h.now())
 }
 
-func (h customerResource) restoreCustomer(ctx context.Context, in *lookup.InCustomer) (*rest.Reply[v1.Customer], error) {
+func (h CustomerResource) restoreCustomer(ctx context.Context, in *lookup.InCustomer) (*rest.Reply[v1.Customer], error) {
 	c, err := lookup.Customer(ctx, h.store, in.Customer)
 	if err == nil {
 		err = lookup.Restorable("customer", in.Customer, c.Name, c.RemovedAt)

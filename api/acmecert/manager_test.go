@@ -24,7 +24,7 @@ import (
 
 const testName = "meet.example.test"
 
-// cluster has nodes whose orders all fail, because they do not trust their CA. The acceptance tests have a real one.
+// cluster has nodes whose orders all fail, because they do not trust their CA. The end-to-end tests have a real one.
 type cluster struct {
 	*testing.T
 	store *sqlstore.Store

@@ -22,6 +22,7 @@ const (
 // alarms say in plain words what is wrong in the cluster, and what to do. It is pure.
 type alarms struct{ list []v1.Alarm }
 
+// Of returns the alarms that the state of the sites and their nodes raises, together with others.
 func Of(list []v1.SiteDetail, others ...v1.Alarm) []v1.Alarm {
 	a := alarms{list: append([]v1.Alarm{}, others...)}
 	for _, s := range list {

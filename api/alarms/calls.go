@@ -116,7 +116,8 @@ func addressAlarms(s v1.SiteDetail) (list []v1.Alarm) {
 	}
 	switch {
 	case len(unserved) > 0:
-		list = append(list, v1.Alarm{Severe: true, Site: site, Do: "It needs the site's quorum, and all nodes upgraded. A failover takes seconds.",
+		list = append(list, v1.Alarm{Severe: true, Site: site,
+			Do:   "It needs the site's quorum, and all nodes upgraded. A failover takes seconds.",
 			What: "No node serves the service address " + strings.Join(unserved, ", ") + ", so its callers hear nothing."})
 	case len(served) > 0 && len(s.Members) == 2:
 		list = append(list, v1.Alarm{Site: site, Do: "Add a third node, or remove the setting service-address.",
@@ -139,5 +140,6 @@ func clockAlarms(sites []v1.SiteDetail) []v1.Alarm {
 		return nil
 	}
 	return []v1.Alarm{{Do: "Run NTP on all nodes, including the queried one.",
-		What: "Clocks differ from the queried node's: " + strings.Join(offsets, ", ") + ". Of two changes to a phone's settings, the older may win."}}
+		What: "Clocks differ from the queried node's: " + strings.Join(offsets, ", ") +
+			". Of two changes to a phone's settings, the older may win."}}
 }

@@ -85,7 +85,8 @@ func withoutWatermarks(sites []v1.SiteDetail, watermarks map[string][]time.Time)
 
 func lostSpan(span losses.Span, sites []v1.SiteDetail) v1.Alarm {
 	from, to := span.From.UTC().Truncate(time.Second), span.To.UTC().Add(time.Second-1).Truncate(time.Second)
-	what := fmt.Sprintf("The database went back in time, and lost its commits from %s to %s.", from.Format(losses.Layout), to.Format(losses.Layout))
+	what := fmt.Sprintf("The database went back in time, and lost its commits from %s to %s.",
+		from.Format(losses.Layout), to.Format(losses.Layout))
 	a := v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: span.NoticedAt, Lost: v1.TimeSpan{From: from, To: to},
 		What: strings.Join(slices.Concat([]string{what}, span.Pending(), span.Lost()), " "),
 		Do:   "The nodes replay configuration changes, charges, payments and recordings; do not enter those again. "}

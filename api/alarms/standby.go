@@ -13,7 +13,8 @@ const maxStandbyLag = 5
 // StandbyAlarms returns the reasons why some calls would not survive the loss of a site.
 func StandbyAlarms(site string, s v1.Standby) (list []v1.Alarm) {
 	add := func(do, format string, args ...any) {
-		list = append(list, v1.Alarm{Site: site, Do: do, What: fmt.Sprintf("Standby site %s of %s ", s.Site, site) + fmt.Sprintf(format, args...)})
+		list = append(list, v1.Alarm{Site: site, Do: do,
+			What: fmt.Sprintf("Standby site %s of %s ", s.Site, site) + fmt.Sprintf(format, args...)})
 	}
 	if s.Problem != "" {
 		add("Check the setting standby-site, that site, and the network to it.", "cannot take its calls over: %s.", s.Problem)
@@ -23,10 +24,12 @@ func StandbyAlarms(site string, s v1.Standby) (list []v1.Alarm) {
 		add("Check the network between them, and the site's Raft leader.", "has a copy that is %.0f s old.", s.LagSeconds)
 	}
 	if s.Room != nil && *s.Room < s.Calls {
-		add("Add nodes there, end their drains, or raise max-calls and max-participants.", "has room for %d of its %d call legs.", *s.Room, s.Calls)
+		add("Add nodes there, end their drains, or raise max-calls and max-participants.",
+			"has room for %d of its %d call legs.", *s.Room, s.Calls)
 	}
 	if len(s.RefusingTrunks) > 0 {
-		add("Have those peers allow the standby site's addresses: docs/operator/standby-sites.md.", "is refused by %s, so their calls would drop.",
+		add("Have those peers allow the standby site's addresses: docs/operator/standby-sites.md.",
+			"is refused by %s, so their calls would drop.",
 			strings.Join(s.RefusingTrunks, ", "))
 	}
 	return list

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// portalModules are the files and folders under console/web, with the operations that they use.
+// portalModules are the files and folders under web/portal/assets, with the operations that they use.
 var portalModules = map[string]string{
 	"app.js":    "get-session sign-out",
 	"socket.js": "open-socket",

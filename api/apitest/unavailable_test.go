@@ -181,7 +181,7 @@ func TestConferencesWithoutTheDatabase(t *testing.T) {
 }
 
 // The portal shows and controls them too, and names the source of its data.
-func TestConsoleWithoutTheDatabase(t *testing.T) {
+func TestPortalWithoutTheDatabase(t *testing.T) {
 	f, _, _ := withoutDatabase(t)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)

@@ -103,7 +103,7 @@ func TestRemovingAUserEmptiesItsMailbox(t *testing.T) {
 	}
 }
 
-func TestConsoleVoiceMail(t *testing.T) {
+func TestPortalVoiceMail(t *testing.T) {
 	testenv.Long(t)
 	f := newFixture(t, false)
 	mux := http.NewServeMux()

@@ -70,6 +70,7 @@ type InApplication struct {
 	Application string `path:"application" maxLength:"255" doc:"Id or name"`
 }
 
+// FullView includes the fields that may contain secrets, which [View] hides from some callers.
 func FullView(p store.Program) v1.Application {
 	return v1.Application{ID: string(p.ID), CustomerID: string(p.CustomerID), AccountID: string(p.AccountID), Name: p.Name, URL: p.URL,
 		FallbackURL: p.FallbackURL, Script: p.Script, StatusURL: p.StatusURL, Variables: p.Variables, Phones: p.Phones, Trusted: p.Trusted,

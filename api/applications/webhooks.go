@@ -63,6 +63,7 @@ func webhookView(c auth.Caller) func(store.Webhook) v1.Webhook {
 	}
 }
 
+// FullWebhookView includes the whole URL, which may contain a secret.
 func FullWebhookView(w store.Webhook) v1.Webhook {
 	v := v1.Webhook{ID: string(w.ID), CustomerID: string(w.CustomerID), URL: w.URL, Events: []string{}, CreatedAt: w.CreatedAt}
 	for _, t := range w.Events {

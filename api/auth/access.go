@@ -13,7 +13,7 @@ const (
 	Operator Access = "operator" // the operator only
 )
 
-// Allows reports whether a role has the level. Package api gives a reseller some operations more, and accounts and employees only a few.
+// Allows reports whether a role has the level. Package rest gives a reseller some operations more, and accounts and employees only a few.
 func (a Access) Allows(r store.TokenRole) bool {
 	switch r {
 	case store.TokenOperator:

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Package api tests sign-in, links and OpenID Connect over HTTP, with a real store.
+// Package apitest tests sign-in, links and OpenID Connect over HTTP, with a real store.
 
 // An open API admits local processes, but not web pages in a local browser.
 func TestOpenOnLoopbackOnly(t *testing.T) {

@@ -55,6 +55,7 @@ func NewDatabase(ping func(context.Context) error, clock clockwork.Clock) *Datab
 	return d
 }
 
+// DefaultConnections is the assumed size of the database's connection pool, unless one is configured.
 const DefaultConnections = 32
 
 // SetShares gives each customer half of the database's connections, and a share of the node's processors for its queries.

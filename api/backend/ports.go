@@ -59,7 +59,7 @@ type Conferences interface {
 	ListConferences(ctx context.Context, s store.Scope, room store.RoomID, ended bool, p store.Page) ([]store.Conference, error)
 	ConferencesNamed(ctx context.Context, s store.Scope, room string, p store.Page) ([]store.Conference, error)
 	Participant(ctx context.Context, s store.Scope, id store.ParticipantID) (store.Participant, error)
-	ListParticipants(ctx context.Context, s store.Scope, conference store.ConferenceID, left bool, p store.Page) ([]store.Participant, error)
+	ListParticipants(ctx context.Context, s store.Scope, id store.ConferenceID, left bool, p store.Page) ([]store.Participant, error)
 	ConferenceEvents(ctx context.Context, s store.Scope, id store.ConferenceID, until time.Time) ([]store.ConferenceEvent, error)
 	ConferenceEventsAfter(ctx context.Context, s store.Scope, id store.ConferenceID, seq int64, limit int) ([]store.ConferenceEvent, error)
 }
@@ -124,12 +124,12 @@ type Files interface {
 // Ledger makes ledger entries: billing.Ledger. Giving the id of an earlier entry again
 // returns that entry.
 type Ledger interface {
-	TopUp(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry,
-		error)
-	Refund(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry,
-		error)
-	Adjust(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry,
-		error)
+	TopUp(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount,
+		reason, author string) (store.LedgerEntry, error)
+	Refund(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount,
+		reason, author string) (store.LedgerEntry, error)
+	Adjust(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount,
+		reason, author string) (store.LedgerEntry, error)
 }
 
 // Leases recalls the credit that nodes have leased from accounts whose funds were reduced. lease.Keeper implements it.

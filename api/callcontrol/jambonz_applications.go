@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// jambonzApplications has the operations of applications.go under the paths and names that @jambonz/node-client uses.
+// jambonzApplications has the operations of package applications under the paths and names that @jambonz/node-client uses.
 type jambonzApplications struct {
 	store interface {
 		lookup.Store

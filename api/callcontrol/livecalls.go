@@ -56,6 +56,7 @@ func registerLiveCalls(s *rest.Server) {
 	h.registerJambonz(s)
 }
 
+// ControlTag groups the operations on live calls in the OpenAPI document.
 const ControlTag = "Call control"
 
 var commandErrors = []int{http.StatusNotFound, http.StatusConflict}
@@ -188,7 +189,8 @@ func commandedView(o control.Outcome, err error) (*rest.Reply[v1.Commanded], err
 
 // asRefusal gives status 409 to the rejection of a call, unless the error has a status of its own.
 func asRefusal(err error) error {
-	if RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds) && !errors.Is(err, billing.ErrOutage) {
+	if RefusesCall(err) && !errors.Is(err, store.ErrInvalid) && !errors.Is(err, store.ErrInsufficientFunds) &&
+		!errors.Is(err, billing.ErrOutage) {
 		return problem.New(http.StatusConflict, "%s", err)
 	}
 	return err

@@ -18,8 +18,8 @@ func (h *liveCalls) registerQueues(s *rest.Server) {
 		Summary: "List an account's queues and their callers",
 		Doc:     "A queue exists while it has callers or agents.", Access: auth.Reader, Asks: true, Errors: []int{http.StatusNotFound}},
 		h.listQueues)
-	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/accounts/{account}/queues/{queue}/next", ID: "take-next-caller",
-		Tag:     "Queues",
+	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/accounts/{account}/queues/{queue}/next",
+		ID: "take-next-caller", Tag: "Queues",
 		Summary: "Dequeue the first caller and run verbs for the call",
 		Doc:     "Use dial to connect a phone as the agent, or listen to connect an application.", Access: auth.Manager, Asks: true,
 		Errors: commandErrors}, lookup.WithFound(h.findAccount, h.takeNext))

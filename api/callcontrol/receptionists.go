@@ -21,7 +21,8 @@ func receptionistsEvents(asked []store.EventType) ([]store.EventType, error) {
 	}
 	for _, t := range asked {
 		if !slices.Contains(allowed, t) {
-			return nil, problem.New(http.StatusForbidden, "a receptionist may not read %s; choose from %s", t, strings.Join(switchboardEvents, ", "))
+			return nil, problem.New(http.StatusForbidden, "a receptionist may not read %s; choose from %s",
+				t, strings.Join(switchboardEvents, ", "))
 		}
 	}
 	return asked, nil

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 )
 
+// SocketPath is the path of the control WebSocket, below [rest.Prefix].
 const SocketPath = "/socket"
 
 func registerControlSocket(s *rest.Server) {

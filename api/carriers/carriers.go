@@ -161,7 +161,8 @@ func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 		}
 	}
 	b := in.Body
-	c.Address, c.Transport, c.Username, c.Codecs, c.TariffID, c.Off, c.Before = b.Address, cmp.Or(b.Transport, "udp"), b.Username, b.Codecs, "", b.Off, "+"
+	c.Address, c.Transport, c.Username = b.Address, cmp.Or(b.Transport, "udp"), b.Username
+	c.Codecs, c.TariffID, c.Off, c.Before = b.Codecs, "", b.Off, "+"
 	c.Registers, c.AtOnce, c.PerSecond = b.Register, b.AtOnce, b.PerSecond
 	fields.Apply(&c.Before, b.Before)
 	if b.Password != nil {

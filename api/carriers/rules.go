@@ -69,8 +69,8 @@ func setSource(r *store.CallRule, text string) (err error) {
 		return nil
 	}
 	if r.Source, err = netip.ParsePrefix(text); err != nil {
-		return problem.New(http.StatusUnprocessableEntity, "source %q: write a network in CIDR form, such as 192.0.2.0/24 or 2001:db8::/32",
-			text)
+		return problem.New(http.StatusUnprocessableEntity,
+			"source %q: write a network in CIDR form, such as 192.0.2.0/24 or 2001:db8::/32", text)
 	}
 	return nil
 }

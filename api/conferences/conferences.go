@@ -174,8 +174,8 @@ func (h conferenceResource) listEvents(ctx context.Context, in *struct {
 	}
 	p := store.Page{Limit: cmp.Or(in.Limit, rest.MaxPage)}
 	rows, err := h.store.ConferenceEventsAfter(ctx, scope, in.ID(), in.After, p.Limit)
-	return rest.PageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, EventView), h.historyError(ctx,
-		in.ID(), err)
+	return rest.PageOf(p, rows, func(e store.ConferenceEvent) string { return strconv.FormatInt(e.Seq, 10) }, EventView),
+		h.historyError(ctx, in.ID(), err)
 }
 
 // historyError is nil for a conference in progress whose history has not reached the database yet.

@@ -239,6 +239,6 @@ func (h participantResource) ejectParticipant(ctx context.Context, in *InPartici
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Empty{}, h.control.Command(ctx, p.Focus, conference.Command{Verb: conference.Eject, Conference: p.ConferenceID,
-		Participant: p.ID})
+	return &rest.Empty{}, h.control.Command(ctx, p.Focus,
+		conference.Command{Verb: conference.Eject, Conference: p.ConferenceID, Participant: p.ID})
 }

@@ -32,6 +32,7 @@ func NewActive(s *rest.Server) Active {
 	return Active{nodes: ownersNodes{s.Nodes, s.Copy, s.Place}, now: s.Now}
 }
 
+// FromNodes marks a response as coming from the nodes instead of the database, and lists the nodes that did not answer.
 func (h Active) FromNodes(silent []peers.Silence) v1.Source {
 	told := &v1.FromNodes{AsOf: h.now()}
 	for _, n := range silent {
@@ -102,6 +103,7 @@ func (h Active) runningState(ctx context.Context, id store.ConferenceID) (v1.Con
 	return state, err
 }
 
+// StateOf computes a running conference's current state from its events, and adds the active speakers.
 func (h Active) StateOf(c conference.Running) (v1.ConferenceState, error) {
 	state, err := stateAt(c.Row, c.Events, h.now())
 	addSpeakers(&state, c.Speakers)

@@ -53,10 +53,11 @@ type exportRequest struct {
 	Raw    bool   `query:"raw" doc:"CSV: do not escape text that looks like a formula, a number or a date with an apostrophe"`
 }
 
-func (h sheetResource) exportSheet(kind sheets.Kind, source sheets.Source) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
+func (h sheetResource) exportSheet(
+	kind sheets.Kind, source sheets.Source,
+) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
 	return func(ctx context.Context, in *exportRequest) (*huma.StreamResponse, error) {
-		export, err := backend.Query(ctx, h.database, func(ctx context.Context) (*sheets.Export,
-			error) {
+		export, err := backend.Query(ctx, h.database, func(ctx context.Context) (*sheets.Export, error) {
 			return sheets.NewExport(ctx, kind, source)
 		})
 		if err != nil {

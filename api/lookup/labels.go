@@ -50,8 +50,8 @@ func Labelled[V any](ctx context.Context, db Store, v V, places func(*V) []Label
 // Restorable returns an error unless the object requested by id or name has been removed.
 func Restorable(kind, asked, name string, removed time.Time) error {
 	if removed.IsZero() {
-		return problem.New(http.StatusConflict, "%s %q is not removed. To restore an earlier one named %s, rename this one and retry", kind,
-			asked, name)
+		return problem.New(http.StatusConflict,
+			"%s %q is not removed. To restore an earlier one named %s, rename this one and retry", kind, asked, name)
 	}
 	return nil
 }

@@ -116,11 +116,11 @@ func (h overviewResource) previewSite(ctx context.Context, in *struct {
 		return nil, fmt.Errorf("site %q: %w", in.Site, store.ErrNotFound)
 	}
 	return &rest.Reply[v1.DrainPreview]{Body: h.preview(ctx, list, func(p store.Place) bool { return p.Site == in.Site },
-		cmp.Or(in.To, deputyOf(list, in.Site)))}, nil
+		cmp.Or(in.To, standbyOf(list, in.Site)))}, nil
 }
 
 // standbyOf returns the site that takes over a draining site's rooms, or "".
-func deputyOf(list []v1.SiteDetail, site string) (deputy string) {
+func standbyOf(list []v1.SiteDetail, site string) (deputy string) {
 	most, preferred := 0, ""
 	for _, d := range list {
 		if s := d.Standby(); d.Site.Site == site && s != nil {

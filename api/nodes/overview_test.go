@@ -46,7 +46,7 @@ func TestPreviewOfADrain(t *testing.T) {
 	if fmt.Sprint(got) != fmt.Sprint(want) {
 		t.Errorf("a node:\n%+v\nwant\n%+v", got, want)
 	}
-	if to := deputyOf(list, "munich"); to != "berlin" {
+	if to := standbyOf(list, "munich"); to != "berlin" {
 		t.Errorf("the deputy is %q", to)
 	}
 	got = s.preview(t.Context(), list, of("m1", "m2", "m3"), "berlin")

@@ -25,7 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-type numberResource struct {
+type NumberResource struct {
 	store interface {
 		lookup.Store
 		store.AccessNumbers
@@ -36,8 +36,8 @@ type numberResource struct {
 	country telephone.Country
 }
 
-func NewNumberResource(s *rest.Server) numberResource {
-	return numberResource{store: s.Store, replica: s.Copy, realm: s.Realm, country: s.Country}
+func NewNumberResource(s *rest.Server) NumberResource {
+	return NumberResource{store: s.Store, replica: s.Copy, realm: s.Realm, country: s.Country}
 }
 
 func registerNumbers(s *rest.Server) {
@@ -158,7 +158,7 @@ func forwardingContact(country telephone.Country, contact string) (string, error
 	return store.ForwardingTo("", number).Contact, nil
 }
 
-func (h numberResource) ListNumbers(ctx context.Context, scope store.Scope, in *struct {
+func (h NumberResource) ListNumbers(ctx context.Context, scope store.Scope, in *struct {
 	rest.Tenant
 	rest.SearchPaging
 }) (*rest.Reply[v1.Page[v1.AccessNumber]], error) {
@@ -177,7 +177,7 @@ func (h numberResource) ListNumbers(ctx context.Context, scope store.Scope, in *
 	return out, lookup.FillLabels(ctx, h.store, out.Body.Items, numberLabels)
 }
 
-func (h numberResource) getNumber(ctx context.Context, in *InNumber) (*rest.Reply[v1.AccessNumber], error) {
+func (h NumberResource) getNumber(ctx context.Context, in *InNumber) (*rest.Reply[v1.AccessNumber], error) {
 	n, err := lookup.Number(ctx, h.store, h.country, in.Number)
 	if err != nil {
 		return nil, err
@@ -189,6 +189,7 @@ func (h numberResource) getNumber(ctx context.Context, in *InNumber) (*rest.Repl
 	return lookup.Labelled(ctx, h.store, view, numberLabels)
 }
 
+// EditNumber changes, in the draft, the fields that the request contains.
 func EditNumber(ctx context.Context, d *drafts.Draft, in *struct {
 	InNumber
 	Body v1.AccessNumberEdit
@@ -271,7 +272,7 @@ func changeApplication(n *store.AccessNumber, b v1.AccessNumberEdit) error {
 	return nil
 }
 
-func (h numberResource) removeNumber(ctx context.Context, in *InNumber) (*rest.Empty, error) {
+func (h NumberResource) removeNumber(ctx context.Context, in *InNumber) (*rest.Empty, error) {
 	n, err := lookup.Number(ctx, h.store, h.country, in.Number)
 	if err != nil {
 		return nil, err
@@ -289,6 +290,7 @@ func (h numberResource) removeNumber(ctx context.Context, in *InNumber) (*rest.E
 	return &rest.Empty{}, h.store.DeleteAccessNumber(ctx, n.ID)
 }
 
+// AddNumber validates a new access number and adds it to the draft.
 func AddNumber(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewAccessNumber }) (*rest.Reply[v1.AccessNumber], error) {
 	b := in.Body
 	number, err := d.Country.Typed(b.Number)

@@ -76,7 +76,8 @@ func (in InGroup) find(ctx context.Context, from backend.GroupFinder) (store.Gro
 		return store.Group{}, err
 	}
 	if len(found) > 1 {
-		return store.Group{}, problem.New(http.StatusConflict, "group %q: several customers have one; name the customer, or give an id", in.Group)
+		return store.Group{}, problem.New(http.StatusConflict,
+			"group %q: several customers have one; name the customer, or give an id", in.Group)
 	}
 	g := found[0]
 	rest.SetAuditObject(ctx, store.Object{Kind: "group", ID: string(g.ID), Name: g.Name}, g.CustomerID)

@@ -32,7 +32,8 @@ func registerOffices(s *rest.Server) {
 	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
 	customer := lookup.Finder(s.Store, lookup.Customer)
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/customers/{customer}/office", ID: "get-office", Tag: "Office",
-		Summary: "Show a customer's office settings", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, lookup.WithFound(customer, h.get))
+		Summary: "Show a customer's office settings", Access: auth.Reader, Errors: []int{http.StatusNotFound}},
+		lookup.WithFound(customer, h.get))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/customers/{customer}/office", ID: "edit-office", Tag: "Office",
 		Summary: "Change a customer's office settings", Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}},
 		lookup.WithFound(customer, h.edit))
@@ -72,14 +73,14 @@ func officeView(customerName string, o store.Office) v1.Office {
 func AuditFields(o store.Office) map[string]string {
 	v := officeView("", o)
 	v.Codes = nil
-	fields := rest.FieldsOf(v)
+	values := rest.FieldsOf(v)
 	if o.CallLinkVersion != 0 {
-		fields["callLinkVersion"] = strconv.Itoa(o.CallLinkVersion)
+		values["callLinkVersion"] = strconv.Itoa(o.CallLinkVersion)
 	}
 	for feature, code := range o.Codes {
-		fields["codes."+string(feature)] = cmp.Or(code, v1.CodeOff)
+		values["codes."+string(feature)] = cmp.Or(code, v1.CodeOff)
 	}
-	return fields
+	return values
 }
 
 func (h offices) get(ctx context.Context, c store.Customer, _ *lookup.InCustomer) (*rest.Reply[v1.Office], error) {

@@ -62,7 +62,9 @@ func (in *priceListRequest) options() (rateimport.Options, error) {
 }
 
 func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*rest.Reply[v1.RateImport], error) {
-	t, err := backend.Query(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookup.Tariff(ctx, h.store, in.Tariff) })
+	t, err := backend.Query(ctx, h.database, func(ctx context.Context) (store.Tariff, error) {
+		return lookup.Tariff(ctx, h.store, in.Tariff)
+	})
 	if err != nil {
 		return nil, err
 	}

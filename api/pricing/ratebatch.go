@@ -21,7 +21,9 @@ const maxRateBatch = 48 << 20
 
 // putRateBatch sets more rates in one transaction than a JSON body can have.
 func (h tariffResource) putRateBatch(ctx context.Context, in *InTariff) (*rest.Reply[v1.RatesSet], error) {
-	t, err := backend.Query(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookup.Tariff(ctx, h.store, in.Tariff) })
+	t, err := backend.Query(ctx, h.database, func(ctx context.Context) (store.Tariff, error) {
+		return lookup.Tariff(ctx, h.store, in.Tariff)
+	})
 	if err != nil {
 		return nil, err
 	}

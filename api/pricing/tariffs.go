@@ -98,6 +98,7 @@ func TariffView(t store.Tariff) v1.Tariff {
 // The values of v1.Tariff.Waiting, which says whether waiting guests pay.
 const free, charged = "free", "charged"
 
+// RateView returns a function that converts rates, whose prices are in the given currency.
 func RateView(currency string) func(store.Rate) v1.Rate {
 	return func(r store.Rate) v1.Rate {
 		v := v1.Rate{RateKey: v1.RateKey{Service: string(r.Service), Prefix: r.Prefix, From: r.From},

@@ -162,8 +162,9 @@ func (h promptResource) tryPrompt(ctx context.Context, in *struct {
 func (h promptResource) listSentences(_ context.Context, in *struct {
 	Language string `query:"language" maxLength:"35" default:"en"`
 }) (*rest.Reply[v1.Page[v1.Sentence]], error) {
-	return rest.Unpaged(prompt.Texts(in.Language),
-		func(t prompt.Text) v1.Sentence { return v1.Sentence{Name: string(t.ID), Text: t.Text} }), nil
+	return rest.Unpaged(prompt.Texts(in.Language), func(t prompt.Text) v1.Sentence {
+		return v1.Sentence{Name: string(t.ID), Text: t.Text}
+	}), nil
 }
 
 func (h promptResource) addPrompt(ctx context.Context, in *struct {

@@ -30,8 +30,8 @@ const (
 	RecheckLink, viewerTimeout = 10 * time.Second, time.Minute
 )
 
-// viewers answers the page of package watch, whose only credential is a link's secret.
-type viewers struct {
+// Viewers answers the page of package watch, whose only credential is a link's secret.
+type Viewers struct {
 	films       films
 	links       store.RecordingLinks
 	requests    *quota.Pool[store.CustomerID]
@@ -40,13 +40,13 @@ type viewers struct {
 	logger      hclog.Logger
 }
 
-func NewViewers(s *rest.Server) viewers {
-	return viewers{films: newFilms(s), links: s.Recordings.Links, connections: s.Connections, now: s.Now, logger: s.Logger,
+func NewViewers(s *rest.Server) Viewers {
+	return Viewers{films: newFilms(s), links: s.Recordings.Links, connections: s.Connections, now: s.Now, logger: s.Logger,
 		requests: quota.NewPool[store.CustomerID](viewerRequests, viewerRequestsEach)}
 }
 
 // ServeHTTP gives no reasons, which are for the customer and the operator.
-func (h viewers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (h Viewers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	switch err := h.serve(w, r, chi.URLParam(r, "secret")); {
 	case err == nil:
@@ -58,7 +58,7 @@ func (h viewers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (h viewers) serve(w http.ResponseWriter, r *http.Request, secret string) error {
+func (h Viewers) serve(w http.ResponseWriter, r *http.Request, secret string) error {
 	ctx := rpc.WithToken(r.Context(), secret)
 	link, err := h.link(ctx, secret)
 	if err != nil {
@@ -99,7 +99,7 @@ func (h viewers) serve(w http.ResponseWriter, r *http.Request, secret string) er
 }
 
 // link looks a secret up. All unverified secrets together take the turns of one token.
-func (h viewers) link(ctx context.Context, secret string) (store.RecordingLink, error) {
+func (h Viewers) link(ctx context.Context, secret string) (store.RecordingLink, error) {
 	ctx, cancel := context.WithTimeout(ctx, rest.RequestTimeout)
 	defer cancel()
 	database := h.films.database
@@ -121,7 +121,7 @@ func (h viewers) link(ctx context.Context, secret string) (store.RecordingLink, 
 	})
 }
 
-func (h viewers) source(ctx context.Context, audience store.CustomerID, link store.RecordingLink) (film.Source, error) {
+func (h Viewers) source(ctx context.Context, audience store.CustomerID, link store.RecordingLink) (film.Source, error) {
 	ctx, cancel := context.WithTimeout(ctx, rest.RequestTimeout)
 	defer cancel()
 	done, err := h.films.database.Queries.Wait(ctx, audience)
@@ -133,7 +133,7 @@ func (h viewers) source(ctx context.Context, audience store.CustomerID, link sto
 }
 
 // state also has the film made again if it is gone.
-func (h viewers) state(ctx context.Context, w http.ResponseWriter, source film.Source, link store.RecordingLink) error {
+func (h Viewers) state(ctx context.Context, w http.ResponseWriter, source film.Source, link store.RecordingLink) error {
 	status, err := h.films.service.Start(ctx, source)
 	if err != nil {
 		return err
@@ -149,7 +149,7 @@ func (h viewers) state(ctx context.Context, w http.ResponseWriter, source film.S
 }
 
 // whileValid returns the check that ends a download when its link has expired or was revoked.
-func (h viewers) whileValid(ctx context.Context, w http.ResponseWriter, secret string) func() error {
+func (h Viewers) whileValid(ctx context.Context, w http.ResponseWriter, secret string) func() error {
 	checked := h.now()
 	return func() error {
 		if h.now().Sub(checked) < RecheckLink {

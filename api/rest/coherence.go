@@ -46,4 +46,5 @@ const (
 	MaxUses = 100
 )
 
+// ReportsTag groups the billing reports in the OpenAPI document.
 const ReportsTag = "Statements and revenue"

@@ -17,6 +17,7 @@ var userOperations = []string{
 	"put-mailbox-pin", "remove-mailbox-pin", "download-greeting", "add-greeting", "remove-greeting", "get-phone-credentials",
 }
 
+// AlsoUsers is appended to the description of each operation that SIP users may call.
 const AlsoUsers = "A signed-in SIP user may use it for itself."
 
 func (e Endpoint) allowsUsers() bool { return slices.Contains(userOperations, e.ID) }

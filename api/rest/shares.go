@@ -45,6 +45,6 @@ func (s *Server) share(ctx huma.Context, next func(huma.Context)) {
 			problem.New(http.StatusTooManyRequests, "a customer may have at most %d requests and WebSockets open on one node", RequestsEach))
 		return
 	}
-	s.refuse(ctx, problem.New(http.StatusServiceUnavailable, "this node is at its limit of %d open customer requests; try another node",
-		customerRequests))
+	s.refuse(ctx, problem.New(http.StatusServiceUnavailable,
+		"this node is at its limit of %d open customer requests; try another node", customerRequests))
 }

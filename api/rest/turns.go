@@ -78,8 +78,8 @@ func (l lane) Wait(ctx context.Context) (done func(), refusal huma.StatusError) 
 		return nil, problem.New(http.StatusTooManyRequests,
 			"%d of your %s are queued on this node, which is the limit; send them one after the other", l.limits.WaitingEach, l.kind)
 	case err != nil:
-		return nil, problem.New(http.StatusServiceUnavailable, "the request timed out after %v in the queue behind other %s; try again later",
-			turnTime, l.kind)
+		return nil, problem.New(http.StatusServiceUnavailable,
+			"the request timed out after %v in the queue behind other %s; try again later", turnTime, l.kind)
 	}
 	return done, nil
 }

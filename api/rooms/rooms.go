@@ -26,7 +26,7 @@ import (
 const guessing = "A customer who hits five codes of other customers within a day is limited to random codes, " +
 	"until the time given in the 429 response."
 
-type roomResource struct {
+type RoomResource struct {
 	store interface {
 		lookup.Store
 		store.Rooms
@@ -35,8 +35,8 @@ type roomResource struct {
 	now  func() time.Time
 }
 
-func NewRoomResource(s *rest.Server) roomResource {
-	return roomResource{store: s.Store, auth: s.Auth, now: s.Now}
+func NewRoomResource(s *rest.Server) RoomResource {
+	return RoomResource{store: s.Store, auth: s.Auth, now: s.Now}
 }
 
 func registerRooms(s *rest.Server) {
@@ -89,6 +89,7 @@ func View(now time.Time, c auth.Caller) func(store.Room) v1.Room {
 	}
 }
 
+// FullView converts a room without hiding any field, whatever the caller's role.
 func FullView(r store.Room) v1.Room {
 	view := fields.RoomView(r)
 	view.Schedule = scheduleView(r.Schedule)
@@ -126,7 +127,7 @@ func changeRoom(ctx context.Context, d *drafts.Draft, r *store.Room, settings v1
 	return nil
 }
 
-func (h roomResource) ListRooms(ctx context.Context, scope store.Scope, in *struct {
+func (h RoomResource) ListRooms(ctx context.Context, scope store.Scope, in *struct {
 	rest.Tenant
 	rest.ByName
 	rest.SearchPaging
@@ -153,6 +154,7 @@ func (h roomResource) ListRooms(ctx context.Context, scope store.Scope, in *stru
 	return out, err
 }
 
+// AddRoom validates a new room and adds it to the draft.
 func AddRoom(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewRoom }) (*rest.Reply[v1.Room], error) {
 	if in.Body.Account == "" {
 		return nil, problem.New(http.StatusUnprocessableEntity, "the account is missing, which a new room needs")
@@ -188,7 +190,7 @@ func createRoom(ctx context.Context, d *drafts.Draft, c store.CustomerID, payer 
 	return d.CreateRoom(ctx, r, want.CodeDigits)
 }
 
-func (h roomResource) getRoom(ctx context.Context, in *lookup.InRoom) (*rest.Reply[v1.Room], error) {
+func (h RoomResource) getRoom(ctx context.Context, in *lookup.InRoom) (*rest.Reply[v1.Room], error) {
 	r, err := h.store.Room(ctx, auth.CallerOf(ctx).Scope, in.ID())
 	if err != nil {
 		return nil, err
@@ -196,6 +198,7 @@ func (h roomResource) getRoom(ctx context.Context, in *lookup.InRoom) (*rest.Rep
 	return &rest.Reply[v1.Room]{Body: View(h.now(), auth.CallerOf(ctx))(r)}, nil
 }
 
+// EditRoom changes, in the draft, the fields that the request contains.
 func EditRoom(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InRoom
 	IfMatch string `header:"If-Match" doc:"The version last read, in quotes"`
@@ -254,7 +257,7 @@ func expectedVersion(ifMatch string, version *int64) (int64, error) {
 	return n, nil
 }
 
-func (h roomResource) removeRoom(ctx context.Context, in *lookup.InRoom) (*rest.Empty, error) {
+func (h RoomResource) removeRoom(ctx context.Context, in *lookup.InRoom) (*rest.Empty, error) {
 	return &rest.Empty{}, h.store.DeleteRoom(ctx, auth.CallerOf(ctx).Scope, in.ID())
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// Package api tests imports into a real store. These tests look at the requests that a file becomes.
+// Package apitest tests imports into a real store. These tests look at the requests that a file becomes.
 
 // recorder is a Target and a Source with fixed objects. It records the requests of a saved draft.
 type recorder struct {

@@ -60,7 +60,8 @@ func (h userSettings) userToEdit(ctx context.Context, name string) (store.SIPUse
 func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser) v1.CallForwarding {
 	to := func(when dialplan.ForwardCondition) string { return h.forwarding.Destination(customer, u, when) }
 	return v1.CallForwarding{
-		Always: to(dialplan.ForwardAlways), Busy: to(dialplan.ForwardBusy), NoAnswer: to(dialplan.ForwardNoAnswer), Unregistered: to(dialplan.ForwardUnregistered),
+		Always: to(dialplan.ForwardAlways), Busy: to(dialplan.ForwardBusy),
+		NoAnswer: to(dialplan.ForwardNoAnswer), Unregistered: to(dialplan.ForwardUnregistered),
 		Mobile: to(dialplan.ForwardMobile), DoNotDisturb: h.forwarding.DoNotDisturb(customer, u),
 	}
 }

@@ -22,6 +22,7 @@ type phoneCredentials struct {
 	keys    weblink.Keys
 }
 
+// RegisterPhoneCredentials adds the operation that gives a signed-in SIP user temporary SIP credentials.
 func RegisterPhoneCredentials(s *rest.Server) {
 	h := phoneCredentials{replica: s.Copy, realm: s.Realm, keys: s.LinkKeys}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/session/phone", ID: "get-phone-credentials", Tag: "Session",

@@ -25,7 +25,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-type userResource struct {
+// UserResource serves the operations on SIP users. Package people has the users of the portal.
+type UserResource struct {
 	store interface {
 		lookup.Store
 		store.SIPUsers
@@ -38,8 +39,8 @@ type userResource struct {
 	country          telephone.Country
 }
 
-func NewUserResource(s *rest.Server) userResource {
-	return userResource{
+func NewUserResource(s *rest.Server) UserResource {
+	return UserResource{
 		store: s.Store, replica: s.Copy, phones: s.Phones.Registrar, customerSIPUsers: s.CustomerSIPUsers, officeState: s.OfficeState,
 		realm: s.Realm, country: s.Country,
 	}
@@ -71,7 +72,7 @@ func View(u store.SIPUser) v1.SIPUser {
 }
 
 // withPhones is View for several users, with their phones and forwarding.
-func (h userResource) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
+func (h UserResource) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
 	var phones map[string][]registrar.Binding
 	if h.phones != nil {
 		phones = h.phones.Phones(ctx, users)
@@ -102,7 +103,7 @@ func userLabels(u *v1.SIPUser) []lookup.Label {
 	return []lookup.Label{{ID: u.AccountID, Name: &u.AccountName}}
 }
 
-func (h userResource) ListUsers(ctx context.Context, scope store.Scope, in *struct {
+func (h UserResource) ListUsers(ctx context.Context, scope store.Scope, in *struct {
 	rest.Tenant
 	rest.Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
@@ -155,7 +156,7 @@ func setCalling(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIP
 	return err
 }
 
-func (h userResource) getUser(ctx context.Context, in *struct {
+func (h UserResource) getUser(ctx context.Context, in *struct {
 	lookup.InUser
 	lookup.InRealm
 }) (*rest.Reply[v1.SIPUser], error) {
@@ -166,6 +167,7 @@ func (h userResource) getUser(ctx context.Context, in *struct {
 	return lookup.Labelled(ctx, h.store, h.withPhones(ctx, u)(u), userLabels)
 }
 
+// PutUser creates a SIP user in the draft, or updates the one with that name and realm.
 func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InUser
 	Body v1.PutSIPUser
@@ -202,6 +204,7 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	return lookup.Labelled(ctx, d, View(u), userLabels)
 }
 
+// EditUser changes, in the draft, the fields that the request contains.
 func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InUser
 	lookup.InRealm
@@ -209,7 +212,8 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 }) (*rest.Reply[v1.SIPUser], error) {
 	b := in.Body
 	if !auth.CallerOf(ctx).Administers() && (b.Username != nil || b.Account != nil || b.Password != nil) {
-		return nil, problem.New(http.StatusForbidden, "only an operator or a reseller may change the username, account or password of a SIP user")
+		return nil, problem.New(http.StatusForbidden,
+			"only an operator or a reseller may change the username, account or password of a SIP user")
 	}
 	old, err := visibleUser(ctx, d, d.Realm, in.Realm, in.Username)
 	if err != nil {
@@ -250,7 +254,7 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	return lookup.Labelled(ctx, d, View(u), userLabels)
 }
 
-func (h userResource) removeUser(ctx context.Context, in *struct {
+func (h UserResource) removeUser(ctx context.Context, in *struct {
 	lookup.InUser
 	lookup.InRealm
 }) (*rest.Empty, error) {
@@ -263,14 +267,14 @@ func (h userResource) removeUser(ctx context.Context, in *struct {
 			return nil, err
 		}
 	}
-	u, customer, lookup := lookup.ReplicatedUser(ctx, h.replica, realm, in.Username)
-	if lookup != nil && !errors.Is(lookup, store.ErrNotFound) {
-		return nil, lookup
+	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, realm, in.Username)
+	if lookupErr != nil && !errors.Is(lookupErr, store.ErrNotFound) {
+		return nil, lookupErr
 	}
 	// A user that the replica lacks is too new to have any state. Users of other realms have none, but may have the same key.
-	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != h.realm {
+	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookupErr != nil || realm != h.realm {
 		return &rest.Empty{}, err
 	}
-	return &rest.Empty{}, errors.Join(h.officeState.DeleteOwner("", u.Key()), drafts.Renaming{Customer: customer, Old: u.Username,
-		New: ""}.Follow(h.officeState))
+	return &rest.Empty{}, errors.Join(h.officeState.DeleteOwner("", u.Key()),
+		drafts.Renaming{Customer: customer, Old: u.Username, New: ""}.Follow(h.officeState))
 }

@@ -61,8 +61,9 @@ func registerMailboxes(s *rest.Server) {
 		Access: auth.Reader, Asks: true, Errors: playing}, h.downloadGreeting)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: box + "/greeting", ID: "add-greeting", Tag: tag,
 		Summary: "Upload a greeting",
-		Doc:     fmt.Sprintf("The body is the file: WAV, .au, MP3 or G.711 of at most %d MiB and %v.", prompts.MaxSound>>20, mailbox.MaxGreeting),
-		Access:  auth.Manager, Asks: true, File: prompts.MaxSound, Streaming: true,
+		Doc: fmt.Sprintf("The body is the file: WAV, .au, MP3 or G.711 of at most %d MiB and %v.",
+			prompts.MaxSound>>20, mailbox.MaxGreeting),
+		Access: auth.Manager, Asks: true, File: prompts.MaxSound, Streaming: true,
 		Errors: slices.Concat(writing, []int{http.StatusRequestTimeout})}, h.addGreeting)
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: box + "/greeting", ID: "remove-greeting", Tag: tag,
 		Summary: "Remove a mailbox's own greeting", Access: auth.Manager, Asks: true, Errors: writing}, h.removeGreeting)

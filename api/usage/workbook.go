@@ -16,10 +16,13 @@ import (
 // maxRows are in a workbook. It is made before its first octet can be sent.
 const maxRows = 100_000
 
+// WorkbookType is the media type of .xlsx files.
 const WorkbookType = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 // workbook is an export for spreadsheets. It begins with the rows, and next reads those that follow, until there are none.
-func (h exporter) workbook(ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error)) (*huma.StreamResponse, error) {
+func (h exporter) workbook(
+	ctx context.Context, what form, rows []store.XDR, next func() ([]store.XDR, error),
+) (*huma.StreamResponse, error) {
 	done, busy := h.turns.Workbooks.Wait(ctx)
 	if busy != nil {
 		return nil, busy
@@ -33,8 +36,8 @@ func (h exporter) workbook(ctx context.Context, what form, rows []store.XDR, nex
 	err = book.Add(what.columns)
 	for n := 0; err == nil && len(rows) > 0; {
 		if n += len(rows); n > maxRows {
-			err = problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d records; export a shorter period, or use CSV",
-				maxRows)
+			err = problem.New(http.StatusUnprocessableEntity,
+				"format xlsx: there are more than %d records; export a shorter period, or use CSV", maxRows)
 		}
 		for i := 0; err == nil && i < len(rows); i++ {
 			err = book.Add(what.row(view(rows[i])))

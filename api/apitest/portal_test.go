@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/web/portal"
 )
 
-// The console finds a conference by the name of its room.
-func TestConsoleFindsConferences(t *testing.T) {
+// The portal finds a conference by the name of its room.
+func TestPortalFindsConferences(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
@@ -47,7 +47,7 @@ func TestConsoleFindsConferences(t *testing.T) {
 
 // Nothing keeps anybody from using the pages, as far as a program can find out, and none is wider than its screen.
 // CONCLAVE_PICTURES=DIR keeps pictures of them.
-func TestConsoleIsForEverybody(t *testing.T) {
+func TestPortalIsForEverybody(t *testing.T) {
 	testenv.Long(t)
 	axe := browser.Axe(t)
 	f := newFixture(t, false)

@@ -11,7 +11,7 @@ import (
 )
 
 // A customer grants a SIP user outside calls in the portal, and the operator takes the right away again.
-func TestConsoleEditsSIPUsers(t *testing.T) {
+func TestPortalEditsSIPUsers(t *testing.T) {
 	testenv.Long(t)
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
@@ -43,7 +43,7 @@ func TestConsoleEditsSIPUsers(t *testing.T) {
 }
 
 // A customer sets up its office in the portal.
-func TestConsoleSetsUpAnOffice(t *testing.T) {
+func TestPortalSetsUpAnOffice(t *testing.T) {
 	testenv.Long(t)
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
