@@ -21,7 +21,7 @@ var (
 )
 
 const (
-	// TokenHeader is the header field with the signed Handover.
+	// TokenHeader is the header field with the signed InviteToken.
 	TokenHeader = "Conclave-Handover"
 	// RPCTimeout bounds an RPC about a seated caller.
 	RPCTimeout = 2 * time.Second

@@ -33,7 +33,7 @@ type Peers interface {
 	Alive(node store.Place) bool
 }
 
-// Config is what a Service depends on. Peers and Handovers are nil outside a cluster.
+// Config is what a Service depends on. Peers and InviteTokens are nil outside a cluster.
 type Config struct {
 	Host         *conference.Host
 	Locator      Locator

@@ -19,7 +19,7 @@
 //
 //	transfer.go       the service, and the actor of a transfer
 //	transferor.go     a transfer at the transferor's call
-//	ordered.go        a transfer that a command asks for
+//	requested.go      a transfer that a command asks for
 //	replace.go        an attended transfer at the transferor's other call, on any node
 //	subscription.go   NOTIFYs
 //	moderator.go      a moderator's REFER

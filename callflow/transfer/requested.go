@@ -11,7 +11,7 @@ import (
 )
 
 // Request begins a blind transfer in the name of a call's phone, which gets no NOTIFY. to must be a destination inside the office, because
-// the phone's right to call outside numbers is not checked. Unless Order refuses, report gets the outcome: nil for a success. Both
+// the phone's right to call outside numbers is not checked. Unless Request refuses, report gets the outcome: nil for a success. Both
 // run on the call's turn. report is nil for a call that hangs up at once.
 func (s *Service) Request(c *call.Call, to string, report func(*Refusal)) *Refusal {
 	m := member.Of(c)

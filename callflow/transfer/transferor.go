@@ -36,7 +36,7 @@ type transferor struct {
 	deferred bool          // its REFER waits until the caller has joined
 	pending  *Pending
 	resumed  bool           // it has been brought along to another focus
-	report   func(*Refusal) // takes the outcome in place of the endpoint; see Service.Order
+	report   func(*Refusal) // takes the outcome in place of the endpoint; see Service.Request
 	replaced bool           // the transfer has succeeded, and the call's verbs would go on
 }
 

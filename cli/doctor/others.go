@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// Clock skew thresholds. Inter-node calls are refused beyond handover.Skew.
+	// Clock skew thresholds. Inter-node calls are refused beyond invitetoken.Skew.
 	skewWarning, skewError = time.Second, 5 * time.Second
 	// renewBefore is how long before expiry a node's certificate should be replaced.
 	renewBefore = 30 * 24 * time.Hour

@@ -153,7 +153,7 @@ func (s *State) AdminCommands() []AdminCommand {
 	return list
 }
 
-// AdminCommand returns the order of a kind and name, or the zero Order if there is none.
+// AdminCommand returns the command of a kind and name, or the zero value if there is none.
 func (s *State) AdminCommand(kind AdminKind, name string) AdminCommand {
 	return s.adminCommands[adminKey{kind, name}]
 }

@@ -17,7 +17,7 @@ export default [
     },
   },
   {
-    // Only the files of a web directory are served to browsers.
+    // Only the files under web/ are served to browsers.
     ignores: ['**/web/**'],
     languageOptions: { globals: globals.node },
   },

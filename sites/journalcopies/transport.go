@@ -34,7 +34,7 @@ func (t *Transport) Peers() (peers []mirror.Peer) {
 				Reachable: slices.Contains(reachable, node)})
 		}
 	}
-	// Hashes of the pairs spread the standbys, and a node that comes or goes changes few of them.
+	// Hashes of the pairs spread the mirrors, and a node that comes or goes changes few of them.
 	slices.SortFunc(peers, func(a, b mirror.Peer) int {
 		switch {
 		case a.Remote && !b.Remote:

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// SQLite has no generations, like CockroachDB. The acceptance tests restore a dump of PostgreSQL.
+// SQLite has no generations, like CockroachDB. The end-to-end tests restore a dump of PostgreSQL.
 func TestNewJournalsFindAGap(t *testing.T) {
 	for name, c := range map[string]struct {
 		age                      time.Duration // of the last watermarks

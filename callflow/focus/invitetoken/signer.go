@@ -51,7 +51,7 @@ type Signer struct {
 
 var _ focus.InviteTokens = (*Signer)(nil)
 
-// New returns the Handovers of the node self.
+// New returns the Signer of the node self.
 func New(self store.Place, keys Keys, clock clockwork.Clock) *Signer {
 	return &Signer{self: self, keys: keys, clock: clock, used: newUsed()}
 }

@@ -9,10 +9,10 @@ import (
 
 // The packages that have the loads.
 const (
-	tool       = "./testenv/load/conclave-load"
-	acceptance = "./e2e"
-	sites      = "./e2e/sites"
-	cost       = "./e2e/cost"
+	tool  = "./testenv/load/conclave-load"
+	e2e   = "./e2e"
+	sites = "./e2e/sites"
+	cost  = "./e2e/cost"
 )
 
 // section is a table of BENCHMARKS.md, whose text states the sizes of the loads.
@@ -55,7 +55,7 @@ var sections = []section{
 	{"cost", []load{
 		{"idle", cost, "^TestIdleCluster$", "CONCLAVE_IDLE_SECONDS=20", "CONCLAVE_IDLE_SECONDS=2"},
 		{"calls", cost, "^TestTwoPartyCalls$", "CONCLAVE_CALLS=300", "CONCLAVE_CALLS=15"},
-		test("delay", acceptance, "^TestMouthToEarBesideTheRelease$"),
+		test("delay", e2e, "^TestMouthToEarBesideTheRelease$"),
 	}, `
 | | ` + "`" + released.Floor + "`" + ` | this build | ratio | goal |
 |---|---|---|---|---|` +
@@ -130,8 +130,8 @@ CPU time per G.711 caller, as a multiple of Janus's: {g711.CPU / janus.CPU}. Mem
 			"{@.home site cut: a new caller hears the local conference} | 2 more", "partition")},
 
 	{"delay", []load{
-		test("mixed", acceptance, "^TestMouthToEar$"),
-		test("forwarded", acceptance, "^TestMouthToEarForwarded$"),
+		test("mixed", e2e, "^TestMouthToEar$"),
+		test("forwarded", e2e, "^TestMouthToEarForwarded$"),
 	}, `
 | audio | mouth to ear, ms |
 |---|---|
@@ -162,7 +162,7 @@ CPU time per G.711 caller, as a multiple of Janus's: {g711.CPU / janus.CPU}. Mem
 | p99 time for a new binding, ms | {udp.Conclave 1 p99} | {udp.Kamailio 1 p99} | |`},
 
 	{"lamps", []load{
-		{"office", acceptance, "^TestLampsUnderLoad$/^nodes=2$", "CONCLAVE_LAMP_LOAD=500,20,10,20", "CONCLAVE_LAMP_LOAD=16,4,1,2"},
+		{"office", e2e, "^TestLampsUnderLoad$/^nodes=2$", "CONCLAVE_LAMP_LOAD=500,20,10,20", "CONCLAVE_LAMP_LOAD=16,4,1,2"},
 	}, `
 | all have subscribed after, s | p99 delay, ms | within 200 ms, % (goal: 99) | missed changes |
 |---|---|---|---|
