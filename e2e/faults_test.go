@@ -23,7 +23,7 @@ func TestNoFaultsInTheBinary(t *testing.T) {
 		if found {
 			ours++
 		}
-		if strings.HasPrefix(name, "fault.") {
+		if strings.HasPrefix(name, "internal/fault.") {
 			t.Errorf("the program has %s", s.Name)
 		}
 	}
