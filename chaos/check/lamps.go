@@ -230,7 +230,7 @@ func (d day) excuseLampByCall(e *lampError, due time.Time, extend func(time.Time
 func (d day) lampSources(e *lampError, l history.Lamp) []string {
 	switch {
 	case l.Kind == history.BusyLamp:
-		return []string{d.siteOfParty(l.Of)}
+		return d.busySources(e.story, l.Of)
 	case e.story == nil:
 		return nil
 	case l.Kind == history.SlotLamp:
@@ -241,4 +241,19 @@ func (d day) lampSources(e *lampError, l history.Lamp) []string {
 		}
 	}
 	return e.story.at.sites
+}
+
+// busySources are a user's site, and those that have its legs in an episode, which may be nil. The caller's node calls a mobile, and
+// a standby site the phones of a site that it has taken over.
+func (d day) busySources(s *story, user string) []string {
+	sites := []string{d.siteOfParty(user)}
+	if s == nil {
+		return sites
+	}
+	for _, leg := range s.Legs {
+		if leg.Party == user || leg.Party == d.Users.Endpoints[user].Mobile {
+			sites = append(sites, d.hostsOf(leg)...)
+		}
+	}
+	return sites
 }

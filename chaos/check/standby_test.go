@@ -90,3 +90,18 @@ func TestALampBehindANATDependsOnTheSiteThatNotifiesIt(t *testing.T) {
 	judgeUsers(t, deadLamp("nat", "a-1"), []usersCase{{"at its own site", cut, dark}})
 	judgeUsers(t, deadLamp("", "b-1"), []usersCase{{"without a NAT it must have returned", cut, dark}})
 }
+
+func TestABusyLampIsJudgedByTheSiteOfItsLeg(t *testing.T) {
+	darkLamp := func(host string) func(*testing.T) history.Run {
+		return func(t *testing.T) history.Run {
+			r := played(t, "bob dials ann, bob cancels", model.Endpoint{Name: "ann", Customer: "acme", Node: "a-1"},
+				model.Endpoint{Name: "bob", Customer: "acme", Node: "a-1"})
+			r.Users.Episodes[0].Legs[1].Nodes = []string{host}
+			r.Users.Lamps = []history.Lamp{{Phone: "bob", Kind: history.BusyLamp, Of: "ann", Shown: litFor(), Until: at(60)}}
+			return r
+		}
+	}
+	cut, dark := []usersChange{withFault("cut", -2, 40, "a", "b")}, []string{"lamps: was dark"}
+	judgeUsers(t, darkLamp("b-1"), []usersCase{{"beyond a cut", cut, nil}, {"without a cut", nil, dark}})
+	judgeUsers(t, darkLamp("a-1"), []usersCase{{"at the lamp's site", cut, dark}})
+}
