@@ -20,12 +20,12 @@
 //
 // The main files are:
 //
-//	node.go, run.go       New opens the units and binds all ports; Run runs their components
+//	startup.go, run.go    New opens the units and binds all ports; Run runs their components
 //	config.go             the settings of a node and their validation
 //	calls.go, sip.go      the call core with its applications; the SIP endpoint, whose certificates tls.go reads
 //	cluster.go, drain.go  the services for other nodes; drain and graceful shutdown
 //	api.go, web.go        the REST API's dependencies; the HTTP routes
-//	readiness.go          /readyz; health.go has /healthz, startup.go both during a slow start
+//	readiness.go          /readyz; health.go has /healthz, slowstart.go both during a slow start
 //	status.go             the node's status for operators; metrics*.go for Prometheus
 //
 // New fails before anything is served, so a port in use or a wrong setting is an error at startup.

@@ -1,111 +1,106 @@
 package server
 
 import (
-	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/server/clustering"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
-// While the schema migration waits, systemd's timeout is extended again and again, and the node is healthy but not ready.
-func TestMigratingNodeInformsSupervisors(t *testing.T) {
-	await := listenAsSystemd(t)
-	c := labConfig(t)
-	lock, err := os.Create(filepath.Join(c.DataDir, "conclave.db.migrating"))
+// tryStart creates a node, and closes it at once.
+func tryStart(t *testing.T, change func(*Config)) error {
+	t.Helper()
+	port := loopback.Ports(t, 2)
+	c := DevConfig()
+	c.DataDir, c.SIP, c.Web.HTTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1)
+	change(&c)
+	n, err := New(t.Context(), c, clockwork.NewRealClock(), hclog.NewNullLogger())
+	if err == nil {
+		n.close()
+	}
+	return err
+}
+
+// A first start creates the local replica before any request, so that one slow query fails neither the node nor a call.
+func TestFirstStartCreatesTheReplica(t *testing.T) {
+	n, err := New(t.Context(), labConfig(t), clockwork.NewRealClock(), hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
-		t.Fatal(err)
-	}
-	started := make(chan error, 1)
-	go func() {
-		n, err := New(t.Context(), c, clockwork.NewRealClock(), hclog.NewNullLogger())
-		if err == nil {
-			n.close()
-		}
-		started <- err
-	}()
-	for range 2 {
-		await("STATUS=migrating the database\nEXTEND_TIMEOUT_USEC=120000000")
-	}
-	for path, want := range map[string]int{"/healthz": 200, "/readyz": 503, "/readyz?ignore=drain": 503, "/api/v1/rooms": 503} {
-		res, err := http.Get("http://" + c.Web.HTTP + path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		body, _ := io.ReadAll(res.Body)
-		res.Body.Close()
-		if res.StatusCode != want || want == 503 && !strings.Contains(string(body), "migrating the database") {
-			t.Errorf("%s: %s %s", path, res.Status, body)
-		}
-	}
-	silent, err := net.Dial("tcp", c.Web.HTTP) // must not hold up the start
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer silent.Close()
-	lock.Close()
-	if err := <-started; err != nil {
+	defer n.close()
+	if err := n.storage.Replica.Usable(); err != nil {
 		t.Error(err)
 	}
 }
 
-// Kubernetes' readiness probe ignores a drain, and nothing else.
-func TestReadinessThatIgnoresDrains(t *testing.T) {
-	l := newLab(t, labConfig(t))
-	defer l.node.close()
-	l.clock.Advance(2 * recoveryTime)
-	l.node.joined.Store(true)
+// A startup error names the obstacle, and the flag that avoids it.
+func TestStartErrorsNameTheFlag(t *testing.T) {
+	tcp, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer tcp.Close()
+	udp, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer udp.Close()
+	file := filepath.Join(t.TempDir(), "file")
+	if err := os.WriteFile(file, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
-		drain    clustering.Drain
-		stopping bool
-		query    string
-		want     int
+		name   string
+		change func(*Config)
+		want   []string
 	}{
-		{query: "", want: 200},
-		{drain: clustering.Drain{On: true}, want: 503},
-		{drain: clustering.Drain{On: true}, query: "?ignore=drain", want: 200},
-		{drain: clustering.Drain{On: true, Removed: true}, query: "?ignore=drain", want: 503},
-		{drain: clustering.Drain{On: true}, stopping: true, query: "?ignore=drain", want: 503},
-		{query: "?ignore=store", want: 400},
+		{"SIP port in use, TCP", func(c *Config) { c.SIP = tcp.Addr().String() }, []string{"--sip", "in use", tcp.Addr().String()}},
+		{"SIP port in use, UDP", func(c *Config) { c.SIP = udp.LocalAddr().String() }, []string{"--sip", "in use"}},
+		{"HTTP port in use", func(c *Config) { c.Web.HTTP = tcp.Addr().String() }, []string{"--http", "in use"}},
+		{"an address of another machine", func(c *Config) { c.SIP = "192.0.2.1:5060" }, []string{"--sip", "192.0.2.1"}},
+		{"data below a file", func(c *Config) { c.DataDir = file + "/data" }, []string{"--data", file}},
 	} {
-		l.node.draining.Store(&c.drain)
-		l.node.ready.Store(!c.stopping)
-		w := httptest.NewRecorder()
-		l.node.serveReady(w, httptest.NewRequest(http.MethodGet, "/readyz"+c.query, nil))
-		if w.Code != c.want {
-			t.Errorf("%+v: %d %s", c, w.Code, w.Body)
+		t.Run(c.name, func(t *testing.T) {
+			err := tryStart(t, c.change)
+			if err == nil {
+				t.Fatal("it started")
+			}
+			for _, part := range c.want {
+				if !strings.Contains(err.Error(), part) {
+					t.Errorf("%q does not say %q", err, part)
+				}
+			}
+		})
+	}
+}
+
+// Two nodes never share a data directory.
+func TestDataDirectoryInUse(t *testing.T) {
+	l := startLab(t, nil)
+	err := tryStart(t, func(c *Config) { c.DataDir = l.node.config.DataDir })
+	if err == nil || !strings.Contains(err.Error(), "--data") || !strings.Contains(err.Error(), "in use") {
+		t.Errorf("%v", err)
+	}
+}
+
+// Changes to the demo data persist.
+func TestSeedOnlyOnce(t *testing.T) {
+	dir := t.TempDir()
+	for range 2 {
+		if err := tryStart(t, func(c *Config) { c.DataDir = dir }); err != nil {
+			t.Fatal(err)
 		}
 	}
 }
 
-func TestTheStartupsPortIsFreeDespiteACopyOfItsSocket(t *testing.T) {
-	first, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: loopback.Ports(t, 1)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	inherited, err := first.File()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer inherited.Close()
-	briefListener{first}.Close()
-	second, err := net.Listen("tcp", first.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	second.Close()
+func TestDataDirectoryIsNoURL(t *testing.T) {
+	c := labConfig(t)
+	c.DataDir = filepath.Join(t.TempDir(), "node #1?")
+	newLab(t, c).run()
 }
