@@ -92,8 +92,8 @@ func (f fieldFlag) copyTo(request any, table fields.Table) error {
 	value := reflect.ValueOf(f.value).Elem().Interface()
 	if d, isDuration := value.(time.Duration); isDuration {
 		most, _ := strconv.Atoi(table.Tag(f.Field, "maximum")) // a test makes sure that each duration has one
-		if limit := time.Duration(most) * time.Second; d%time.Second != 0 || d < 0 || d > limit {
-			return fmt.Errorf("--%s %v: write whole seconds, up to %v", f.Flag, d, limit)
+		if limit := time.Duration(most) * time.Second; d%time.Second != 0 && !f.Truncates || d < 0 || d > limit {
+			return fmt.Errorf("--%s %v: write whole seconds, from 0 up to %v", f.Flag, d, limit)
 		}
 		value = int(d / time.Second)
 	}

@@ -61,4 +61,9 @@ func TestAccountFieldsEndToEnd(t *testing.T) {
 	must(t, os.WriteFile(file, []byte(strings.NewReplacer(account.ID, "", "conf1234", "copy").Replace(string(sheet))), 0o600))
 	command(t, ctx, n, "accounts", "import", file)
 	check("spreadsheet", "copy")
+
+	must(t, os.WriteFile(file, []byte("name,max inbound calls\ncopy,-\n"), 0o600))
+	command(t, ctx, n, "accounts", "import", file)
+	want["maxInboundCalls"] = "0"
+	check("a cleared cell", "copy")
 }

@@ -14,6 +14,8 @@ type Field struct {
 	Kind    Kind
 	// Default is the value of its flag if that is not given, unless it is the zero value.
 	Default any
+	// Truncates is set for a Duration whose flag drops fractions of a second. Others refuse them.
+	Truncates bool
 
 	// Flag is empty if the commands take the value as an argument, or not at all.
 	Flag string

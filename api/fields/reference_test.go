@@ -14,7 +14,10 @@ var update = flag.Bool("update", false, "write docs/operator/fields.md")
 const referenceHead = `# Fields of the catalogue
 
 Each table has the fields of one resource, with their names in the API, at the command line, in spreadsheets and in the portal.
-A field without a flag is an argument of a command, or only the API has it. The OpenAPI document has the limits.
+The key is a field's short name. The type is that of the API, whose OpenAPI document has the limits.
+
+A field without a flag is an argument of a command, or only the API has it. Not every command of a resource has every flag: see its help.
+A flag with † takes its value in another form, such as a file, a duration or a prompt. The portal has further inputs, such as pickers.
 
 <!-- Generated from api/fields by: go test ./api/fields -update -->
 `
@@ -32,8 +35,12 @@ func referencePage() string {
 	for _, table := range All() {
 		fmt.Fprintf(&page, "\n## %s\n\n| key | type | API | flag | column | portal | meaning |\n|---|---|---|---|---|---|---|\n", table.Name)
 		for _, f := range table.Fields {
+			flagName := code("--", f.Flag)
+			if f.Flag != "" && f.Usage+f.EditUsage == "" && f.Path != "name" {
+				flagName += " †"
+			}
 			if table.Writable(f) {
-				fmt.Fprintf(&page, "| %s | %s | %s | %s | %s | %s | %s |\n", f.Key(), f.Kind, code("", f.Path), code("--", f.Flag), f.Column,
+				fmt.Fprintf(&page, "| %s | %s | %s | %s | %s | %s | %s |\n", f.Key(), f.Kind, code("", f.Path), flagName, f.Column,
 					f.Control.Label, escape(cmp.Or(f.Usage, table.Tag(f, "doc"), f.EditUsage)))
 			}
 		}

@@ -2,6 +2,7 @@ package sheets
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -79,7 +80,7 @@ func (r cellReader) read(f cellForm, cell string, numeric bool) (any, error) {
 	case wordCell:
 		return strings.ToLower(cell), nil
 	case countCell:
-		return r.numbers.Whole(cell, numeric)
+		return r.numbers.Whole(cmp.Or(cell, "0"), numeric)
 	case moneyCell:
 		return r.readMoney(cell, numeric)
 	case flagCell:

@@ -18,7 +18,7 @@
 //
 //  1. Add a numbered file to migrations/. Never change an old one. strict.go says what SQLite needs. Nodes of the
 //     previous version must still work with the new schema, because they run beside the new ones during an upgrade.
-//  2. Add the column to the type in package store, and to the columns and the scan function of its role here.
+//  2. Add the column to the type in package store, and here to its list of fields, or else to its columns and its scan function.
 //  3. If call setup reads a new table, add it to parts in copy.go, so that it is in the nodes' replicas. Add every new
 //     table to a list in regions.go, unless it belongs in the primary region.
 //  4. If operators change a new table, add it to revisedTables, so that its changes survive a failover.
