@@ -45,7 +45,7 @@ var accountColumns = accountFields(new(store.Account)).columns() + removalColumn
 // accountRow leaves out reservations and the removal, which other statements write.
 func accountRow(a store.Account) []any {
 	a.Reserved, a.Leased = 0, 0
-	return append(accountFields(&a).arguments(), 0, "")
+	return notRemoved(accountFields(&a).arguments())
 }
 
 func scanAccount(r scanner) (a store.Account, err error) {

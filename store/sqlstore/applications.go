@@ -3,30 +3,51 @@ package sqlstore
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
 
-const applicationColumns = `id, customer_id, account_id, name, url, fallback_url, script, status_url, variables, secret, phones, trusted,
-	home_site, created_at, refer_numbers, dialect, carriers`
+func applicationFields(p *store.Program) fields {
+	return fields{
+		{"id", &p.ID},
+		{"customer_id", &p.CustomerID},
+		{"account_id", &p.AccountID},
+		{"name", &p.Name},
+		{"url", &p.URL},
+		{"fallback_url", &p.FallbackURL},
+		{"script", &p.Script},
+		{"status_url", &p.StatusURL},
+		{"variables", asJSON{&p.Variables}},
+		{"secret", &p.Secret},
+		{"phones", &p.Phones},
+		{"trusted", words{&p.Trusted}},
+		{"home_site", &p.HomeSite},
+		{"created_at", instant{&p.CreatedAt}},
+		{"refer_numbers", &p.ReferNumbers},
+		{"dialect", &p.Dialect},
+		{"carriers", words{&p.Carriers}},
+	}
+}
+
+var applicationColumns = applicationFields(new(store.Program)).columns()
 
 func scanApplication(r scanner) (p store.Program, err error) {
-	err = r.Scan(&p.ID, &p.CustomerID, &p.AccountID, &p.Name, &p.URL, &p.FallbackURL, &p.Script, &p.StatusURL, asJSON{&p.Variables}, &p.Secret, &p.Phones,
-		words{&p.Trusted}, &p.HomeSite, instant{&p.CreatedAt}, &p.ReferNumbers, &p.Dialect, words{&p.Carriers})
+	err = applicationFields(&p).scan(r)
 	return p, err
+}
+
+func applicationRow(p store.Program) []any {
+	if len(p.Variables) == 0 { // an empty map is stored like none
+		p.Variables = nil
+	}
+	return applicationFields(&p).arguments()
 }
 
 func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 	if err := p.Validate(); err != nil {
 		return fmt.Errorf("put application: %w", err)
 	}
-	variables, err := jsonOf(p.Variables, len(p.Variables) == 0)
-	if err != nil {
-		return fmt.Errorf("put application: %w", err)
-	}
-	row := []any{p.ID, p.CustomerID, p.AccountID, p.Name, p.URL, p.FallbackURL, p.Script, p.StatusURL, variables, p.Secret, flag(p.Phones),
-		strings.Join(p.Trusted, ","), p.HomeSite, micros(p.CreatedAt), flag(p.ReferNumbers), p.Dialect, strings.Join(p.Carriers, ",")}
+	row := applicationRow(p)
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
 		q.watch(ctx, applications, "id", p.ID)
 		q.watch(ctx, applications, "account_id", p.AccountID)

@@ -8,16 +8,27 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const callLinkColumns = "id, customer_id, target, name, max_calls, max_per_address, created_at, expires_at"
+func callLinkFields(l *store.CallLink) fields {
+	return fields{
+		{"id", &l.ID},
+		{"customer_id", &l.CustomerID},
+		{"target", &l.To},
+		{"name", &l.Name},
+		{"max_calls", &l.MaxCalls},
+		{"max_per_address", &l.MaxPerAddress},
+		{"created_at", instant{&l.CreatedAt}},
+		{"expires_at", instant{&l.ExpiresAt}},
+	}
+}
+
+var callLinkColumns = callLinkFields(new(store.CallLink)).columns()
 
 func scanCallLink(r scanner) (l store.CallLink, err error) {
-	err = r.Scan(&l.ID, &l.CustomerID, &l.To, &l.Name, &l.MaxCalls, &l.MaxPerAddress, instant{&l.CreatedAt}, instant{&l.ExpiresAt})
+	err = callLinkFields(&l).scan(r)
 	return l, err
 }
 
-func callLinkRow(l store.CallLink) []any {
-	return []any{l.ID, l.CustomerID, l.To, l.Name, l.MaxCalls, l.MaxPerAddress, micros(l.CreatedAt), micros(l.ExpiresAt)}
-}
+func callLinkRow(l store.CallLink) []any { return callLinkFields(&l).arguments() }
 
 func (s *Store) CreateCallLink(ctx context.Context, l store.CallLink) error {
 	if err := l.Validate(); err != nil {

@@ -3,7 +3,6 @@ package sqlstore
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"fmt"
 	"strings"
 	"time"
@@ -15,36 +14,60 @@ import (
 // carriers is the entity of a carrier with its routes.
 const carriers entity = "carrier"
 
-const carrierColumns = "id, name, address, transport, username, password, before_number, codecs, tariff_id, off, registers, at_once, " +
-	"per_second, transport_override, from_domain, from_user, identity_header, privacy, proxy, login_name, headers, redirects, " +
-	"redirect_hosts, srtp, tls_name, tls_wildcard, tls_ca, forwarded_caller_id"
+func carrierFields(c *store.Carrier, transportOverride *string) fields {
+	return fields{
+		{"id", &c.ID},
+		{"name", &c.Name},
+		{"address", &c.Address},
+		{"transport", &c.Transport},
+		{"username", &c.Username},
+		{"password", &c.Password},
+		{"before_number", &c.Before},
+		{"codecs", words{&c.Codecs}},
+		{"tariff_id", reference[store.TariffID]{&c.TariffID}},
+		{"off", &c.Off},
+		{"registers", &c.Registers},
+		{"at_once", &c.AtOnce},
+		{"per_second", &c.PerSecond},
+		{"transport_override", transportOverride},
+		{"from_domain", &c.SIP.FromDomain},
+		{"from_user", &c.SIP.FromUser},
+		{"identity_header", &c.SIP.Identity},
+		{"privacy", &c.SIP.Privacy},
+		{"proxy", &c.SIP.Proxy},
+		{"login_name", &c.SIP.Login},
+		{"headers", asJSON{&c.SIP.Headers}},
+		{"redirects", &c.SIP.Redirects},
+		{"redirect_hosts", words{&c.SIP.RedirectHosts}},
+		{"srtp", &c.SIP.SRTP},
+		{"tls_name", &c.SIP.TLSName},
+		{"tls_wildcard", &c.SIP.TLSWildcard},
+		{"tls_ca", &c.SIP.TLSCA},
+		{"forwarded_caller_id", &c.SIP.Forwarded},
+	}
+}
+
+var carrierColumns = carrierFields(new(store.Carrier), nil).columns()
 
 func scanCarrier(r scanner) (c store.Carrier, err error) {
-	var tariff sql.NullString
 	var override string
-	s := &c.SIP
-	err = r.Scan(&c.ID, &c.Name, &c.Address, &c.Transport, &c.Username, &c.Password, &c.Before, words{&c.Codecs}, &tariff, &c.Off,
-		&c.Registers, &c.AtOnce, &c.PerSecond, &override, &s.FromDomain, &s.FromUser, &s.Identity, &s.Privacy, &s.Proxy, &s.Login,
-		asJSON{&s.Headers}, &s.Redirects, words{&s.RedirectHosts}, &s.SRTP, &s.TLSName, &s.TLSWildcard, &s.TLSCA, &s.Forwarded)
-	c.TariffID, c.Transport = store.TariffID(tariff.String), cmp.Or(override, c.Transport)
+	err = carrierFields(&c, &override).scan(r)
+	c.Transport = cmp.Or(override, c.Transport)
 	return c, err
 }
 
-// carrierValues are those of carrierColumns.
-func carrierValues(c store.Carrier) ([]any, error) {
-	transport, override := c.Transport, ""
+func carrierRow(c store.Carrier) []any {
+	var override string
 	switch c.Transport { // a constraint limits the column transport to what the previous release knows
 	case store.TransportTLS:
-		transport, override = store.TransportTCP, c.Transport
+		c.Transport, override = store.TransportTCP, c.Transport
 	case store.TransportDNS:
-		transport, override = store.TransportUDP, c.Transport
+		c.Transport, override = store.TransportUDP, c.Transport
 	}
-	s := c.SIP
-	headers, err := jsonOf(s.Headers, len(s.Headers) == 0)
-	return []any{c.ID, c.Name, c.Address, transport, c.Username, c.Password, c.Before, strings.Join(c.Codecs, ","), optional(c.TariffID),
-		flag(c.Off), flag(c.Registers), c.AtOnce, c.PerSecond, override, s.FromDomain, s.FromUser, string(s.Identity), string(s.Privacy),
-		s.Proxy, s.Login, headers, string(s.Redirects), strings.Join(s.RedirectHosts, ","), string(s.SRTP), s.TLSName,
-		flag(s.TLSWildcard), s.TLSCA, string(s.Forwarded)}, err
+	if len(c.SIP.Headers) == 0 { // an empty list is stored like none
+		c.SIP.Headers = nil
+	}
+	return carrierFields(&c, &override).arguments()
 }
 
 func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
@@ -60,11 +83,7 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		if err := auditChange(ctx, q, old, c); err != nil {
 			return err
 		}
-		values, err := carrierValues(c)
-		if err != nil {
-			return err
-		}
-		if _, err = insert(ctx, q, "carrier", carrierColumns, replaceByID(carrierColumns), values...); err != nil {
+		if _, err = insert(ctx, q, "carrier", carrierColumns, replaceByID(carrierColumns), carrierRow(c)...); err != nil {
 			return s.taken(err, "the name")
 		}
 		changed(q, carriers, c.ID)
@@ -98,14 +117,30 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 	})
 }
 
-const routeColumns = "id, carrier_id, prefix, priority, weight, part, zone, kind, country, pidf_lo, location_ids"
+func routeFields(t *store.Route, part *string) fields {
+	return fields{
+		{"id", &t.ID},
+		{"carrier_id", &t.CarrierID},
+		{"prefix", &t.Prefix},
+		{"priority", &t.Priority},
+		{"weight", &t.Weight},
+		{"part", part},
+		{"zone", &t.Zone},
+		{"kind", &t.Kind},
+		{"country", &t.Region},
+		{"pidf_lo", &t.PIDFLO},
+		{"location_ids", &t.LocationIDs},
+	}
+}
+
+var routeColumns = routeFields(new(store.Route), nil).columns()
 
 // shortMark begins the stored prefix of a route that has a kind. The previous release would otherwise send it ordinary calls.
 const shortMark = "#"
 
 func scanRoute(r scanner) (t store.Route, err error) {
 	var part string
-	err = r.Scan(&t.ID, &t.CarrierID, &t.Prefix, &t.Priority, &t.Weight, &part, &t.Zone, &t.Kind, &t.Region, &t.PIDFLO, &t.LocationIDs)
+	err = routeFields(&t, &part).scan(r)
 	t.Prefix = strings.TrimPrefix(t.Prefix, shortMark)
 	if err == nil && part != "" {
 		t.When, err = week.Parse(part)
@@ -113,22 +148,24 @@ func scanRoute(r scanner) (t store.Route, err error) {
 	return t, err
 }
 
+func routeRow(t store.Route) []any {
+	var part string
+	if t.Kind != store.RouteOrdinary {
+		t.Prefix = shortMark + t.Prefix
+	}
+	if t.When != (week.Span{}) {
+		part = t.When.String()
+	}
+	return routeFields(&t, &part).arguments()
+}
+
 func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 	if err := r.Validate(); err != nil {
 		return fmt.Errorf("create route: %w", err)
 	}
-	part, prefix := "", r.Prefix
-	if r.Kind != store.RouteOrdinary {
-		prefix = shortMark + prefix
-	}
-	if r.When != (week.Span{}) {
-		part = r.When.String()
-	}
 	return s.transact(ctx, "create route", func(q tx) error {
 		q.watch(ctx, "route", "id", r.ID)
-		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING",
-			r.ID, r.CarrierID, prefix, r.Priority, r.Weight, part, r.Zone, string(r.Kind), string(r.Region), flag(r.PIDFLO),
-			flag(r.LocationIDs))
+		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING", routeRow(r)...)
 		if err != nil || n == 0 {
 			return err
 		}

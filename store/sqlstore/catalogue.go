@@ -10,12 +10,23 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const customerColumns = "id, name, created_at, blocked_by" + removalColumns
+func customerFields(c *store.Customer) fields {
+	return fields{
+		{"id", &c.ID},
+		{"name", &c.Name},
+		{"created_at", instant{&c.CreatedAt}},
+		{"blocked_by", &c.BlockedBy},
+	}
+}
+
+var customerColumns = customerFields(new(store.Customer)).columns() + removalColumns
 
 func scanCustomer(r scanner) (c store.Customer, err error) {
-	err = r.Scan(append([]any{&c.ID, &c.Name, instant{&c.CreatedAt}, &c.BlockedBy}, removal(&c.Name, &c.RemovedAt)...)...)
+	err = customerFields(&c).scan(r, removal(&c.Name, &c.RemovedAt)...)
 	return c, err
 }
+
+func customerRow(c store.Customer) []any { return notRemoved(customerFields(&c).arguments()) }
 
 func (s *Store) CreateCustomer(ctx context.Context, c store.Customer) error {
 	return s.draftOne(ctx, fmt.Sprintf("create customer %q", c.Name), func(d *draft) error { return d.CreateCustomer(ctx, c) })
@@ -70,26 +81,37 @@ func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string)
 	})
 }
 
-const numberColumns = `id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted,
-	elsewhere, languages, application_id, shows_withheld`
+func numberFields(n *store.AccessNumber) fields {
+	return fields{
+		{"id", &n.ID},
+		{"number", &n.Number},
+		{"application", &n.Application},
+		{"code_space", &n.CodeSpace},
+		{"room_id", reference[store.RoomID]{&n.RoomID}},
+		{"customer_id", reference[store.CustomerID]{&n.CustomerID}},
+		{"language", &n.Language},
+		{"early_media", &n.EarlyMedia},
+		{"account_id", reference[store.AccountID]{&n.Forwarding.AccountID}},
+		{"contact", &n.Forwarding.Contact},
+		{"trusted", words{&n.Forwarding.Trusted}},
+		{"elsewhere", &n.Forwarding.Elsewhere},
+		{"languages", words{&n.Languages}},
+		{"application_id", reference[store.ApplicationID]{&n.ApplicationID}},
+		{"shows_withheld", &n.ShowsWithheld},
+	}
+}
+
+var numberColumns = numberFields(new(store.AccessNumber)).columns()
 
 func scanNumber(r scanner) (n store.AccessNumber, err error) {
-	var room, customer, account sql.NullString
-	f := &n.Forwarding
-	err = r.Scan(&n.ID, &n.Number, &n.Application, &n.CodeSpace, &room, &customer, &n.Language, &n.EarlyMedia, &account, &f.Contact, words{&f.Trusted}, &f.Elsewhere, words{&n.Languages},
-		reference[store.ApplicationID]{&n.ApplicationID}, &n.ShowsWithheld)
-	n.RoomID, n.CustomerID, f.AccountID = store.RoomID(room.String), store.CustomerID(customer.String), store.AccountID(account.String)
+	err = numberFields(&n).scan(r)
 	return n, err
 }
 
+func numberRow(n store.AccessNumber) []any { return numberFields(&n).arguments() }
+
 func (s *Store) CreateAccessNumber(ctx context.Context, n store.AccessNumber) error {
 	return s.draftOne(ctx, "create access number "+n.Number, func(d *draft) error { return d.CreateAccessNumber(ctx, n) })
-}
-
-func numberRow(n store.AccessNumber) []any {
-	return []any{n.ID, n.Number, n.Application, n.CodeSpace, optional(n.RoomID), optional(n.CustomerID), n.Language, flag(n.EarlyMedia),
-		optional(n.Forwarding.AccountID), n.Forwarding.Contact, strings.Join(n.Forwarding.Trusted, ","), flag(n.Forwarding.Elsewhere), strings.Join(n.Languages, ","),
-		optional(n.ApplicationID), flag(n.ShowsWithheld)}
 }
 
 func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) error {
@@ -217,18 +239,33 @@ func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 		"DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id)
 }
 
-const userColumns = "realm, username, account_id, ha1_md5, ha1_sha256, calls_out, name, number, " +
-	"id, extension, extension_owner, pickup_group, voice_mail, email"
+func userFields(u *store.SIPUser) fields {
+	return fields{
+		{"realm", &u.Realm},
+		{"username", &u.Username},
+		{"account_id", &u.AccountID},
+		{"ha1_md5", &u.HA1MD5},
+		{"ha1_sha256", &u.HA1SHA256},
+		{"calls_out", &u.CallsOut},
+		{"name", &u.Name},
+		{"number", &u.Number},
+		{"id", &u.ID},
+		{"extension", &u.Extension},
+		{"extension_owner", &u.ExtensionOwner},
+		{"pickup_group", &u.PickupGroup},
+		{"voice_mail", &u.VoiceMail},
+		{"email", &u.Email},
+	}
+}
+
+var userColumns = userFields(new(store.SIPUser)).columns()
 
 func scanUser(r scanner) (u store.SIPUser, err error) {
-	err = r.Scan(userTargets(&u)...)
+	err = userFields(&u).scan(r)
 	return u, err
 }
 
-func userTargets(u *store.SIPUser) []any {
-	return []any{&u.Realm, &u.Username, &u.AccountID, &u.HA1MD5, &u.HA1SHA256, &u.CallsOut, &u.Name, &u.Number,
-		&u.ID, &u.Extension, &u.ExtensionOwner, &u.PickupGroup, &u.VoiceMail, &u.Email}
-}
+func userRow(u store.SIPUser) []any { return userFields(&u).arguments() }
 
 func (s *Store) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 	return s.draftOne(ctx, fmt.Sprintf("put SIP user %q", u.Username), func(d *draft) error { return d.PutSIPUser(ctx, u) })

@@ -70,10 +70,6 @@ func newCustomerDraft(d *draft) *customerDraft {
 	return &customerDraft{d, t, names}
 }
 
-func customerRow(c store.Customer) []any {
-	return []any{c.ID, c.Name, micros(c.CreatedAt), c.BlockedBy, 0, ""}
-}
-
 func (p *customerDraft) Customer(_ context.Context, sc store.Scope, id store.CustomerID) (store.Customer, error) {
 	c, found := p.customers.get(keyOf(id))
 	if !found || !visible(sc, id) {

@@ -22,10 +22,7 @@ type userDraft struct {
 
 func newUserDraft(d *draft) *userDraft {
 	t := newTable(d, sipUsers, userColumns, scanUser, "realm, username", func(u store.SIPUser) key { return key{u.Realm, u.Username} })
-	t.values = func(u store.SIPUser) []any {
-		return []any{u.Realm, u.Username, u.AccountID, u.HA1MD5, u.HA1SHA256, flag(u.CallsOut), u.Name, u.Number,
-			u.ID, u.Extension, u.ExtensionOwner, u.PickupGroup, u.VoiceMail, u.Email}
-	}
+	t.values = userRow
 	t.unique = func(u store.SIPUser) string { return string(u.ExtensionOwner) + u.Extension }
 	t.vacate = func(u store.SIPUser) store.SIPUser {
 		u.Extension, u.ExtensionOwner = "", ""

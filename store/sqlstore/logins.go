@@ -28,11 +28,11 @@ func (l Logins) Named(ctx context.Context, names []string, visit func(store.SIPU
 }
 
 func (l Logins) read(ctx context.Context, w where, visit func(store.SIPUser, store.CustomerID)) error {
-	const query = "SELECT " + userColumns + ", (SELECT customer_id FROM account WHERE account.id = account_id) FROM sip_user"
+	query := "SELECT " + userColumns + ", (SELECT customer_id FROM account WHERE account.id = account_id) FROM sip_user"
 	_, err := all(ctx, l.Store, "read SIP users", func(r scanner) (_ struct{}, err error) {
 		var u store.SIPUser
 		var customer store.CustomerID
-		if err = r.Scan(append(userTargets(&u), &customer)...); err == nil {
+		if err = userFields(&u).scan(r, &customer); err == nil {
 			visit(u, customer)
 		}
 		return struct{}{}, err

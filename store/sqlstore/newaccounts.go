@@ -103,7 +103,7 @@ func (s *Store) RecreateAccount(ctx context.Context, n store.NewAccount) error {
 		}
 		const unlessThere = "ON CONFLICT DO NOTHING" // naming the id would let a concurrent insert fail on the name
 		write.insert("customer", customerColumns, unlessThere, [][]any{customerRow(c)})
-		write.insert("tariff", tariffColumns, unlessThere, [][]any{{t.ID, t.Name, t.Currency, flag(t.FreeWaiting), 0, ""}})
+		write.insert("tariff", tariffColumns, unlessThere, [][]any{tariffRow(t)})
 		write.insert("account", accountColumns, "ON CONFLICT (id) DO NOTHING", [][]any{accountRow(a)})
 		write.insert("change", noteColumns, "", [][]any{noteRow(customers, c.ID), noteRow(tariffs, t.ID), noteRow(accounts, a.ID)})
 		for _, e := range n.Opening {

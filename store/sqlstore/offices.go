@@ -59,7 +59,7 @@ func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx
 }
 
 // extensionQuery checks the account too, because a node of an earlier release may have moved the user to another customer.
-const extensionQuery = "SELECT " + userColumns + ` FROM sip_user WHERE extension_owner = $1 AND extension = $2 AND extension <> ''
+var extensionQuery = "SELECT " + userColumns + ` FROM sip_user WHERE extension_owner = $1 AND extension = $2 AND extension <> ''
 	AND account_id IN (SELECT id FROM account WHERE customer_id = $1)`
 
 func (s *Store) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {

@@ -17,6 +17,9 @@ const removalColumns = ", removed_at, removed_name"
 // removal scans these columns, the second into name.
 func removal(name *string, at *time.Time) []any { return []any{instant{at}, formerly{name}} }
 
+// notRemoved appends the values of these columns for an object that is not removed.
+func notRemoved(row []any) []any { return append(row, 0, "") }
+
 // formerly scans a removed object's former name.
 type formerly struct{ name *string }
 

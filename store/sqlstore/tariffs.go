@@ -13,18 +13,29 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-const tariffColumns = "id, name, currency, free_waiting" + removalColumns
+func tariffFields(t *store.Tariff) fields {
+	return fields{
+		{"id", &t.ID},
+		{"name", &t.Name},
+		{"currency", &t.Currency},
+		{"free_waiting", &t.FreeWaiting},
+	}
+}
+
+var tariffColumns = tariffFields(new(store.Tariff)).columns() + removalColumns
 
 func scanTariff(r scanner) (t store.Tariff, err error) {
-	err = r.Scan(append([]any{&t.ID, &t.Name, &t.Currency, &t.FreeWaiting}, removal(&t.Name, &t.RemovedAt)...)...)
+	err = tariffFields(&t).scan(r, removal(&t.Name, &t.RemovedAt)...)
 	return t, err
 }
+
+func tariffRow(t store.Tariff) []any { return notRemoved(tariffFields(&t).arguments()) }
 
 func (s *Store) CreateTariff(ctx context.Context, t store.Tariff) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("create tariff: %w", err)
 	}
-	return s.create(ctx, fmt.Sprintf("create tariff %q", t.Name), "the name", t, tariffs, tariffColumns, t.ID, t.Name, t.Currency, flag(t.FreeWaiting), 0, "")
+	return s.create(ctx, fmt.Sprintf("create tariff %q", t.Name), "the name", t, tariffs, tariffColumns, tariffRow(t)...)
 }
 
 func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool) (t store.Tariff, err error) {
