@@ -21,7 +21,7 @@ type contest struct {
 	challengedAt time.Time
 	probedAt     time.Time
 	reported     bool // ReportKept was sent in this drain or stop
-	termRaised   bool // and not recorded yet
+	recordsTerm  bool // see recordTerm
 
 	wonAt      time.Time // the beginning of the aftermath
 	owed       bool      // the endpoint has not answered the Reassert yet
@@ -102,11 +102,14 @@ func (m *Machine) reasserted(f Facts, r Response) []Effect {
 
 // recordTerm follows the response to a Reassert, which shows that the site has the checkpoint. Before that, a successor could resume the
 // stays with a lower term than the database's, and its record would be ignored.
+//
+// Only the first reclaim of a contest is recorded. Two nodes may take the call from each other in turns, and each raises its own term, so
+// the loser's later terms can be above the winner's.
 func (c *contest) recordTerm(r Response) []Effect {
-	if !c.termRaised || r == NoResponse || c.leap != NoLeap {
+	if !c.recordsTerm || r == NoResponse || c.leap != NoLeap {
 		return nil
 	}
-	c.termRaised = false
+	c.recordsTerm = false
 	return []Effect{RecordTerm{}}
 }
 

@@ -68,7 +68,7 @@ func (m *Machine) Step(f Facts, event Event) []Effect {
 	case Challenged:
 		m.challenged(f)
 	case Reclaimed:
-		m.contest.termRaised = true
+		m.contest.recordsTerm = !m.contest.inAftermath(f)
 		return append([]Effect{RaiseTerm{}}, m.reclaimed(f)...)
 	case Lost:
 		return m.lose(f, e.Why)

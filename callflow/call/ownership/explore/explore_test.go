@@ -75,6 +75,7 @@ func TestSchedules(t *testing.T) {
 		"loyal: 0s site a is evacuated, 2s site a reaches nobody for 5s, 8.25s site a reaches nobody for 20s",
 		"unordered: 0s site a is evacuated, 500ms b is down for 5s, 6.75s the link is cut for 20s",
 		"loyal: 0s a1 drains, 500ms a2 loses its site for 5s, 6.75s site a dies",
+		"strict: 0s a1 stalls for 5s, 2s a2 loses its site for 5s, 8.25s a2 stalls for 5s",
 	}
 	if *chosen != "" {
 		list = []string{*chosen}
