@@ -13,6 +13,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v4"
+
+	"github.com/conclave-voice/conclave/internal/nearest"
 )
 
 // Read fills the flags that the command line does not give from the environment
@@ -173,35 +175,9 @@ func readText(name string) ([]byte, error) {
 
 // similar suggests the key that was meant.
 func similar(name string, names []string) string {
-	best, least := "", 4 // more edits than that are another word
-	for _, n := range names {
-		if d := distance(name, n); d < least {
-			best, least = n, d
-		}
-	}
+	best := nearest.Name(name, names)
 	if best == "" {
 		return "; the keys are in docs/operator/configuration.md and in conclave run --help"
 	}
 	return fmt.Sprintf("; did you mean %s?", best)
-}
-
-// distance is Levenshtein's.
-func distance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			change := diagonal
-			if a[i] != b[j] {
-				change++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(change, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }
