@@ -46,7 +46,7 @@ reported. --dry-run shows sample rates as they will be stored, the largest chang
 		RunE: c.run(func(t task) error { return importList(t, o) })}
 	f := cmd.Flags()
 	f.StringVar(&o.Service, "service", "outgoing", "conferencing, incoming, outgoing, on-net, short, video or transcription")
-	f.BoolVar(&o.dryRun, "dry-run", false, "only show the changes and the unreadable rows")
+	f.BoolVar(&o.dryRun, "dry-run", false, "only show the changes and the unreadable rows; fails if the import would")
 	f.BoolVar(&o.Replace, "replace", false, "remove the service's prefixes that the list leaves out, except blocked ones; all or nothing")
 	f.BoolVar(&o.skip, "skip-unread", false, "skip the rows that cannot be read")
 	f.StringVar(&o.from, "from", "", "`TIME` from which all prices apply, such as 2027-01-01; default: the list's dates")
@@ -56,6 +56,7 @@ reported. --dry-run shows sample rates as they will be stored, the largest chang
 		"map a field to a column, as `FIELD=NAME` or FIELD=NUMBER; fields: "+rateimport.FieldNames())
 	f.StringArrayVar(&o.Ignore, "ignore-column", nil, "`NAME` or number of a column to ignore; may be repeated")
 	f.StringVar(&o.Unit, "unit", "", "`UNIT` of the prices, such as cents/min or USD/sec; default: taken from their heading")
+	f.StringVar(&o.CountryCode, "country-code", "", "`CODE` before the prefixes of a list without country codes, such as 1 or 49")
 	f.IntVar(&o.First, "first", 0, "`SECONDS` of the first billing interval; overrides the list")
 	f.IntVar(&o.Next, "next", 0, "`SECONDS` of each further billing interval; overrides the list")
 	f.StringVar(&o.Sheet, "sheet", "", "`NAME` of the sheet; default: the first that has prices")
@@ -92,16 +93,19 @@ func importList(t task, o importFlags) error {
 		return fmt.Errorf("the list changes %d rates, and --replace at most %d; import it without --replace first, and then with it",
 			len(plan.Changes), v1.MaxBatchRates)
 	}
-	if o.dryRun {
-		return plan.show(t.printer)
+	if err := plan.Validate(); err != nil {
+		return err
 	}
 	if n := len(plan.Unread); n > 0 && (!o.skip || o.Replace) {
-		plan.DryRun = !t.printer.json // people must not read that rates were set
+		plan.DryRun = o.dryRun || !t.printer.json // people must not read that rates were set
 		fix := "correct them, or skip them with --skip-unread"
 		if o.Replace {
 			fix = "correct them, or --replace would remove their prefixes"
 		}
 		return errors.Join(plan.show(t.printer), fmt.Errorf("%d rows cannot be read: %s; the tariff is unchanged", n, fix))
+	}
+	if o.dryRun {
+		return plan.show(t.printer)
 	}
 	if err := plan.set(t, t.args[0], o.Replace); err != nil {
 		return err

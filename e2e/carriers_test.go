@@ -91,7 +91,9 @@ func TestPriceLists(t *testing.T) {
 		must(t, os.WriteFile(file, []byte(list), 0o600))
 		command(t, ctx, n, "tariffs", "add", name, "--currency", "EUR")
 		out, err := n.Command(ctx, "tariffs", "import", name, file, "--dry-run")
-		must(t, err)
+		if (err != nil) != (name == "Cheap") {
+			t.Errorf("the dry run for %s: %v; want it to fail only with an unreadable row", name, err)
+		}
 		if !strings.Contains(out, "rates would be set") || strings.Contains(command(t, ctx, n, "tariffs", "rates", name), "outgoing") {
 			t.Errorf("a dry run: %s", out)
 		}

@@ -42,6 +42,7 @@ type priceListRequest struct {
 	Days         string    `query:"days" enum:"day-first,month-first" doc:"Order in dates such as 03/04/2027. Default: inferred"`
 	Sheet        string    `query:"sheet" maxLength:"255" doc:"Name of the worksheet. Default: the first that has prices"`
 	Unit         string    `query:"unit" maxLength:"64" doc:"Unit of the prices, such as cents/min. Default: taken from their heading"`
+	CountryCode  string    `query:"countryCode" maxLength:"4" doc:"Precedes the prefixes of a list without country codes" example:"1"`
 	First        int       `query:"first" minimum:"0" maximum:"86400" doc:"First billing interval in seconds; overrides the list"`
 	Next         int       `query:"next" minimum:"0" maximum:"86400" doc:"Each further billing interval in seconds; overrides the list"`
 	Column       []string  `query:"column,explode" maxItems:"32" doc:"FIELD=COLUMN maps a field to a column's heading or number"`
@@ -50,7 +51,8 @@ type priceListRequest struct {
 
 func (in *priceListRequest) options() (rateimport.Options, error) {
 	o := rateimport.Options{Service: in.Service, Replace: in.Replace, From: in.From.UTC(), First: in.First, Next: in.Next,
-		Zone: in.Zone, Days: in.Days, Sheet: in.Sheet, Unit: in.Unit, Columns: map[string]string{}, Ignore: in.IgnoreColumn}
+		Zone: in.Zone, Days: in.Days, Sheet: in.Sheet, Unit: in.Unit, Columns: map[string]string{}, Ignore: in.IgnoreColumn,
+		CountryCode: in.CountryCode}
 	for _, mapping := range in.Column {
 		field, column, ok := strings.Cut(mapping, "=")
 		if !ok {

@@ -18,6 +18,7 @@ type Options struct {
 	First, Next int       // billing intervals in seconds; 0: as the list says
 
 	Zone, Days, Sheet, Unit string
+	CountryCode             string
 	Columns                 map[string]string // by the name of the field
 	Ignore                  []string
 }
@@ -52,5 +53,5 @@ func (o Options) ReadOptions(currency string) (pricelist.Options, error) {
 		columns[field] = column
 	}
 	return pricelist.Options{Columns: columns, Ignore: o.Ignore, DayFirst: o.Days == "day-first", MonthFirst: o.Days == "month-first",
-		Zone: zone, Sheet: o.Sheet, Currency: currency, Unit: o.Unit, HasFrom: !o.From.IsZero()}, nil
+		Zone: zone, Sheet: o.Sheet, Currency: currency, Unit: o.Unit, CountryCode: o.CountryCode, HasFrom: !o.From.IsZero()}, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing/pricelist"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
 
@@ -78,6 +79,19 @@ func (p *Plan) Rate(c Change) v1.Rate {
 		r.From = c.From
 	}
 	return r
+}
+
+// Validate returns an error if the store would refuse a change. It is for a dry run that sends no rates to a node.
+func (p *Plan) Validate() error {
+	r := store.Rate{TariffID: store.NewTariffID(), Service: cmp.Or(store.Service(p.service), store.ServiceConferencing)}
+	for _, c := range p.Changes {
+		r.Prefix, r.From, r.State, r.PerMinute, r.Connect = c.Prefix, c.From, store.RateState(c.State), c.PerMinute, c.Connect
+		r.First, r.Next = time.Duration(c.FirstSeconds)*time.Second, time.Duration(c.NextSeconds)*time.Second
+		if err := r.Validate(); err != nil {
+			return fmt.Errorf("prefix %s: %w", c.Prefix, err)
+		}
+	}
+	return nil
 }
 
 // maxName is the size of a rate's name in bytes.

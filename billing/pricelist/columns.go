@@ -47,7 +47,7 @@ var Fields = []Field{Prefix, Country, Area, PerMinute, Connect, Intervals, First
 var headings = map[Field][]string{
 	Prefix: {"prefix", "prefixes", "destination prefix", "destination prefixes", "dial code", "dial codes", "dialing code", "dialling code",
 		"destination code", "destination codes", "full code", "breakout", "breakouts", "code", "codes", "number prefix", "e164", "vorwahl",
-		"präfix", "indicatif", "prefijo", "prefisso"},
+		"präfix", "indicatif", "prefijo", "prefisso", "npa nxx"},
 	Country: {"country code", "country codes", "cc", "landesvorwahl", "ländervorwahl"},
 	Area:    {"area code", "area codes", "city code", "city codes", "national code", "network code", "ndc", "ortsvorwahl"},
 	PerMinute: {"new rate", "new price", "rate", "price", "rates", "tariff", "tarif", "preis", "minutenpreis", "prix", "precio", "prezzo",

@@ -27,6 +27,7 @@ type Options struct {
 	Sheet                string         // of a workbook; empty: the first that has prices
 	Currency             string         // a list that names another is refused; empty: any
 	Unit                 string         // of the prices, such as cents/min; empty: taken from their heading
+	CountryCode          string         // precedes the prefixes of a list that has no country codes, such as 1
 	HasFrom              bool           // the caller supplies the effective date, so the list's notes need not
 	MaxPrices            int            // lowers the limit; 0: MaxPrices
 	Limits               spreadsheet.Limits
@@ -107,7 +108,8 @@ type reader struct {
 	options Options
 	list    *List
 
-	unread       []int // columns that have values and no field
+	countryCode  string // that the prefixes lack, or empty
+	unread       []int  // columns that have values and no field
 	numbers      spreadsheet.Numbers
 	dates        spreadsheet.Dates
 	price, setup unit
@@ -181,5 +183,5 @@ func (r *reader) prepare() (err error) {
 	}
 	r.dates = spreadsheet.DatesOf(r.table, order, c.at(From), c.at(Until))
 	r.findStart()
-	return cmp.Or(r.checkCurrencies(), r.findUnits(), r.checkAreas())
+	return cmp.Or(r.checkCurrencies(), r.findUnits(), r.checkAreas(), r.findCountryCode())
 }

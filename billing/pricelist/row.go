@@ -56,7 +56,7 @@ func (r *reader) entry(row spreadsheet.Row) (entry, *Problem) {
 	e := entry{Price: Price{Row: row.Number, Name: row.Cell(r.columns.at(Name))}}
 	err := r.table.CheckWidth(r.columns.head, row)
 	if err == nil {
-		e.prefixes, err = r.columns.prefixes(row)
+		e.prefixes, err = r.prefixes(row)
 	}
 	if err != nil {
 		return e, &Problem{row.Number, r.columns.code(row), err.Error()}

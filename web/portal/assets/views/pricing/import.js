@@ -31,6 +31,7 @@ const fields = [
     pair(
       text('Price unit', 'unit', { maxlength: 64, placeholder: 'As in the heading', says: 'Such as cents/min or USD/sec.' }),
       text('Worksheet', 'sheet', { maxlength: 255, placeholder: 'The first with prices' })),
+    text('Missing country code', 'countryCode', { maxlength: 4, says: 'Such as 1 or 49, for a list whose prefixes have none.' }),
     list('Ignored columns', 'ignoreColumn', { rows: 2, says: 'Their headings or numbers, separated by commas.' })),
   section('Columns', {
     draw: o => [h('p', { class: 'soft' }, 'If a column is not recognized, enter its heading or its number.'), columnFields.draw(o)],

@@ -26,6 +26,7 @@ export const columnLabels = {
 const optionLabels = {
   'ignore-column': 'Ignored columns', unit: 'Price unit', from: 'Effective from', days: 'Date order', zone: 'Time zone of the list',
   first: 'First interval', next: 'Next intervals', sheet: 'Worksheet', replace: 'Replace all rates',
+  'country-code': 'Missing country code',
 };
 
 /**
