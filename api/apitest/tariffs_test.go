@@ -24,7 +24,7 @@ func TestRatesInPages(t *testing.T) {
 			t.Errorf("the first rate of %s is from %v", prefix, r.From)
 		}
 	}
-	if r := set(`{"prefix":"49"}`); !r.From.Equal(f.clock.Now().Truncate(time.Microsecond)) {
+	if r := set(`{"prefix":"49","connect":"0.01"}`); !r.From.Equal(f.clock.Now().Truncate(time.Microsecond)) {
 		t.Errorf("the second is from %v", r.From)
 	}
 	whole := put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "")
@@ -99,5 +99,16 @@ func TestRateBatch(t *testing.T) {
 	rates := put[v1.Page[v1.Rate]](f, http.StatusOK, http.MethodGet, path, "").Items
 	if status != http.StatusOK || len(rates) != before+2 || rates[len(rates)-1].State != v1.RateBlocked {
 		t.Errorf("%d %s: %+v", status, text, rates)
+	}
+}
+
+func TestAnUnchangedRateGetsNoSuccessor(t *testing.T) {
+	f := newFixture(t, false)
+	for _, price := range []string{"0.01", "0.01", "0.02", "0.02", "0.01"} {
+		f.clock.Advance(time.Minute)
+		f.answers(200, "operator", "PUT", "/tariffs/spare/rates", `{"prefix":"+49","perMinute":"`+price+`","firstSeconds":1,"nextSeconds":1}`)
+	}
+	if text := f.answers(200, "operator", "GET", "/tariffs/spare/rates", ""); strings.Count(text, "perMinute") != 3 {
+		t.Errorf("the rates are %s; want one for each of the three changes", text)
 	}
 }

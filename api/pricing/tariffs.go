@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"reflect"
 	"strconv"
 	"strings"
 	"time"
@@ -58,7 +59,7 @@ func registerTariffs(s *rest.Server) {
 	rest.Register(s, rest.Endpoint{Method: http.MethodPut, Path: "/tariffs/{tariff}/rates", ID: "put-rate", Tag: "Tariffs",
 		Summary: "Set a rate",
 		Doc: "A rate supersedes the previous one of the same service and prefix from its start time; earlier stays keep their price. " +
-			"To replace a future rate, give the same start time again.",
+			"To replace a future rate, give the same start time again. Setting the rate that is in effect changes nothing.",
 		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, lookup.WithFound(tariff, h.putRate))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/tariffs/{tariff}/rates", ID: "put-rates", Tag: "Tariffs",
 		Summary: "Set many rates at once", Doc: "All are set, or none. A rate without a start time begins now.",
@@ -284,6 +285,11 @@ func (h tariffResource) putRate(ctx context.Context, t store.Tariff, in *struct 
 			return nil, err
 		}
 	}
+	if in.Body.From.IsZero() && !r.From.IsZero() { // it succeeds another
+		if current, same, err := h.inEffect(ctx, r); same || err != nil {
+			return &rest.Reply[v1.Rate]{Body: RateView(t.Currency)(current)}, err
+		}
+	}
 	if err := h.store.PutRate(ctx, r); err != nil {
 		return nil, err
 	}
@@ -357,10 +363,25 @@ func rateOf(country telephone.Country, now time.Time, t store.Tariff, key v1.Rat
 // next is when a rate begins that is to begin at once: now, or always if it is the first of its
 // service and prefix.
 func (h tariffResource) next(ctx context.Context, r store.Rate) (from time.Time, err error) {
-	r.From = time.UnixMicro(-1) // before the rates without a start time
+	r.From = beforeAllRates
 	later, err := h.store.FindRates(ctx, store.RateFilter{}, r, 1)
 	if len(later) > 0 && later[0].Service == r.Service && later[0].Prefix == r.Prefix {
 		from = h.now()
 	}
 	return from, err
+}
+
+// beforeAllRates also precedes the rates without a start time.
+var beforeAllRates = time.UnixMicro(-1)
+
+// inEffect returns the rate that r would succeed, and whether they differ only in their start.
+func (h tariffResource) inEffect(ctx context.Context, r store.Rate) (current store.Rate, same bool, err error) {
+	start := r.From
+	r.From = beforeAllRates
+	found, err := h.store.FindRates(ctx, store.RateFilter{CurrentAt: start}, r, 1)
+	if len(found) == 0 || found[0].From.After(start) {
+		return current, false, err
+	}
+	r.From = found[0].From
+	return found[0], reflect.DeepEqual(RateView("")(found[0]), RateView("")(r)), err
 }
