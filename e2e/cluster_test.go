@@ -270,6 +270,7 @@ func TestDrainANode(t *testing.T) {
 		list := c.open("b1")
 		return append(list, conference{})[0], len(list) == 1 && list[0].Focus.Node != first.Focus.Node
 	})
+	command(t, ctx, c.nodes["b1"], "conferences", "unlock", first.ID) // a command that was under way follows the move
 	if now.Focus.Site != "a" || now.Kind != "main" {
 		t.Errorf("moved to %+v", now)
 	}

@@ -61,16 +61,25 @@ func (h Control) Running(ctx context.Context, id store.ConferenceID) (store.Conf
 	if err == nil {
 		rest.SetAuditObject(ctx, store.Object{Kind: "conference", ID: string(c.ID), Name: c.RoomName}, c.CustomerID)
 	}
-	if err == nil && !c.EndedAt.IsZero() {
+	if err == nil && !c.EndedAt.IsZero() && !h.justMoved(c) {
 		return c, problem.New(http.StatusConflict, "the conference ended at %s; nothing was changed", c.EndedAt.Format(time.RFC3339))
 	}
 	return c, err
 }
 
-// Command sends the caller's command to a conference's focus.
+// Command sends the caller's command to a conference's focus. If the conference is moving, the command follows it.
 func (h Control) Command(ctx context.Context, at store.Place, k conference.Command) error {
 	k.By = rest.AuthorOf(ctx)
-	return h.focus(at).Do(ctx, k)
+	err := h.focus(at).Do(ctx, k)
+	if !errors.Is(err, conference.ErrNoSuch) || !h.awaitDeparture(ctx, at, k.Conference) {
+		return err
+	}
+	next, found := h.successor(ctx, k)
+	if !found {
+		return err
+	}
+	k.Conference = next.ID
+	return h.focus(next.Focus).Do(ctx, k)
 }
 
 // Execute finds an active conference, and sends it the caller's command.

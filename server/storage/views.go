@@ -2,8 +2,12 @@ package storage
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/breaker"
+	"github.com/conclave-voice/conclave/store/failover"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -13,14 +17,15 @@ import (
 // while the database is unavailable.
 type APIStore struct {
 	*sqlstore.Store
-	copied  *replica.Reader
-	exports sqlstore.Exports
-	confirm func(context.Context) error
+	copied   *replica.Reader
+	exports  sqlstore.Exports
+	failover *failover.Coordinator
+	breaker  *breaker.Breaker
 }
 
 // ForAPI returns that view.
 func (s *System) ForAPI() APIStore {
-	return APIStore{s.Store, s.Reader, s.Store.Exports(s.Journal.Direct().KeepBatch), s.Failover.AwaitConfirmation}
+	return APIStore{s.Store, s.Reader, s.Store.Exports(s.Journal.Direct().KeepBatch), s.Failover, s.Breaker}
 }
 
 func (s APIStore) NewXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
@@ -31,7 +36,21 @@ func (s APIStore) NewCorrections(ctx context.Context, sc store.Scope, f store.XD
 	return s.exports.NewCorrections(ctx, sc, f, p)
 }
 
+// TokenByHash waits for the node's start if only the database has the token. The replica of the last run answers until then, and it
+// lacks a token that conclave init has made since.
 func (s APIStore) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
+	starting := s.failover.Starting()
+	t, err := s.copied.TokenByHash(ctx, hash)
+	inDatabase := func(ctx context.Context) error {
+		_, err := s.Store.TokenByHash(ctx, hash)
+		return err
+	}
+	if !starting || !errors.Is(err, store.ErrNotFound) || s.breaker.Do(ctx, inDatabase) != nil {
+		return t, err
+	}
+	if err := s.failover.AwaitStart(ctx); err != nil {
+		return t, fmt.Errorf("check a new token while the node starts: %w", err)
+	}
 	return s.copied.TokenByHash(ctx, hash)
 }
 
@@ -45,7 +64,7 @@ func (s APIStore) Room(ctx context.Context, sc store.Scope, id store.RoomID) (st
 
 // BeginSession refuses a password that was checked against a database that has lost its change.
 func (s APIStore) BeginSession(ctx context.Context, by store.Person, t store.APIToken) error {
-	if err := s.confirm(ctx); err != nil {
+	if err := s.failover.AwaitConfirmation(ctx); err != nil {
 		return err
 	}
 	return s.Store.BeginSession(ctx, by, t)

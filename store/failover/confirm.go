@@ -12,6 +12,9 @@ import (
 // replayWait is how long a full refresh of the replica waits for the journal's first look at a server.
 const replayWait = 2 * time.Second
 
+// startWait ends before the API gives up the check of a token.
+const startWait = 8 * time.Second
+
 // Confirm returns an error unless the database's answers so far came from a server that has all that this node knows. The journal
 // notices another server only with its next watermark, and until then a revoked password must not work. It takes a round trip
 // only after the store has opened a connection, or behind a pooler.
@@ -45,7 +48,14 @@ func (c *Coordinator) confirmAhead(ctx context.Context) {
 
 // AwaitConfirmation is Confirm for those who can wait a moment, as at the node's start.
 func (c *Coordinator) AwaitConfirmation(ctx context.Context) error {
-	waiting, cancel := context.WithTimeout(ctx, replayWait)
+	return c.confirmWithin(ctx, replayWait)
+}
+
+// AwaitStart is AwaitConfirmation with enough time for the node to join its cluster.
+func (c *Coordinator) AwaitStart(ctx context.Context) error { return c.confirmWithin(ctx, startWait) }
+
+func (c *Coordinator) confirmWithin(ctx context.Context, timeout time.Duration) error {
+	waiting, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	select {
 	case <-c.config.Journal().Current():
@@ -54,10 +64,13 @@ func (c *Coordinator) AwaitConfirmation(ctx context.Context) error {
 	return c.Confirm(ctx)
 }
 
+// Starting reports whether the node has yet to look at its first server. Until then the replica answers all reads.
+func (c *Coordinator) Starting() bool { return c.confirmed.Load() == 0 && !c.replaying.Load() }
+
 // ConfirmEdit returns an error while a replay may be due. An edit that finds its value in place makes no revision, so a replayed change
 // would undo it. A node that has yet to look at its first server takes edits, because it may wait long for its cluster.
 func (c *Coordinator) ConfirmEdit(ctx context.Context) error {
-	if c.confirmed.Load() == 0 && !c.replaying.Load() {
+	if c.Starting() {
 		return nil
 	}
 	if c.config.Breaker.Open() {
