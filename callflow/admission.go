@@ -285,13 +285,8 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 	if err != nil {
 		return err
 	}
-	grant := target.Grant
-	forwarding := store.ForwardingTo(grant.Payer, target.Name)
 	target.Dialled = true
-	if !target.IsNumber() {
-		forwarding = store.Forwarding{AccountID: grant.Payer, Contact: e.Directory.AddressOf(target.AddressName()), Intercom: grant.Intercom}
-	}
-	c.Target = dialplan.Handler{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
+	c.Target = e.Dialer.BridgeTo(target)
 	return e.Dialer.Gate.Check(ctx, account, target)
 }
 

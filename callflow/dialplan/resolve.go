@@ -177,7 +177,11 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 			return Target{}, unknown(name)
 		}
 	}
-	return p.outside(number.String(), number)
+	t, err := p.outside(number.String(), number)
+	if t.Kind == Carrier && len(t.Name) <= maxExtension { // the second leg would take these digits for an extension
+		return Target{}, unknown(name)
+	}
+	return t, err
 }
 
 // roomByID resolves a room's id. It returns neither a target nor an error if the room does not exist for the actor.

@@ -49,6 +49,8 @@ type Target struct {
 	// Shortcut and Notes add to the explanation: the speed dial or redial that was used, and the settings of a user.
 	Shortcut string
 	Notes    []string
+	// Presented is the caller ID of an explained call that leaves the customer, or "anonymous".
+	Presented string
 }
 
 // IsNumber reports whether the target is a telephone number, ours or not.

@@ -66,6 +66,9 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 	}
 	c.Failover.NoGrace = in.Waiting.answered || in.Waiting.transferee // the next focus calls a transfer's target again
 	c.Step("invitation", call.OK, in.By)
+	if in.lacksCallerID(target) {
+		c.Step("caller-id", call.OK, noCallerID)
+	}
 	c.Charge.Stay = permit.Stay()
 	if c.Charge.Stay == nil {
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))

@@ -18,7 +18,8 @@ func (d *Dialer) CallOut(want conference.CallOut) {
 	d.node.Tasks.Go("call out", func() { d.callOut(want) })
 }
 
-func (d *Dialer) callOut(want conference.CallOut) {
+// invitationOf returns the call that a conference asks for.
+func (d *Dialer) invitationOf(want conference.CallOut) Invitation {
 	in := Invitation{
 		Room: want.Room, Origin: dialplan.FromRoom, To: dialplan.Number(want.Number), By: "the room",
 		Inviter: want.Name, InviterNumber: d.InviterNumber(want.Caller), OnOutcome: want.Failed, Over: want.Over,
@@ -42,6 +43,11 @@ func (d *Dialer) callOut(want conference.CallOut) {
 			}
 		}
 	}
+	return in
+}
+
+func (d *Dialer) callOut(want conference.CallOut) {
+	in := d.invitationOf(want)
 	ctx, cancel := d.node.StoreContext(in.Caller.Emergency.Context())
 	defer cancel()
 	if _, err := d.Invite(ctx, in); err != nil {

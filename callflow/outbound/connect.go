@@ -61,6 +61,25 @@ func TwoPartyRoom(payer store.Account, name, site string) conference.Spec {
 	}}
 }
 
+// BridgeTo returns the handler of a phone's call to a target that needs a second leg.
+func (d *Dialer) BridgeTo(t dialplan.Target) dialplan.Handler {
+	f := store.ForwardingTo(t.Grant.Payer, t.Name)
+	if !t.IsNumber() {
+		f = store.Forwarding{AccountID: t.Grant.Payer, Contact: d.config.Directory.AddressOf(t.AddressName()), Intercom: t.Grant.Intercom}
+	}
+	return dialplan.Handler{Number: t.Name, Application: store.ApplicationForward, Forwarding: f}
+}
+
+// ForwardingRoom is TwoPartyRoom for a handler that forwards calls.
+func ForwardingRoom(payer store.Account, h dialplan.Handler, site string) conference.Spec {
+	room := TwoPartyRoom(payer, h.Number, site)
+	room.Forward, room.Language = h.Forwarding, h.Language
+	if number := h.Forwarding.Number(); number != "" {
+		room.Calls, room.Forward.Contact = []string{number}, ""
+	}
+	return room
+}
+
 // LacksDestination reports whether a room of TwoPartyRoom has no second party yet.
 func LacksDestination(room *conference.Spec) bool {
 	return conference.PolicyOf(*room).Dial == conference.DialPeer && len(room.Calls) == 0 && room.Forward.Contact == ""

@@ -5,7 +5,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -22,8 +24,23 @@ type Query struct {
 
 var errToItself = fmt.Errorf("%w destination: a user cannot forward calls to itself", store.ErrInvalid)
 
-// Explain returns the target of a call and, as Check does, its refusal.
+// Explain returns the target of a call and, as Check does, its refusal. It takes each leg through the steps of a real call.
 func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) {
+	target, err := d.explainDialled(ctx, q)
+	if err != nil || q.Forwarding || target.Handler.Forwarding.Contact == "" {
+		return target, err
+	}
+	caller := identity.Diverted(store.CallerIdentity{}, target.CallerID(), identity.Unconditional)
+	_, next, err := d.secondLeg(ctx, target.Handler, caller)
+	if err != nil {
+		return target, fmt.Errorf("%s is forwarded to %s: %w", target.Name, target.Handler.Forwarding.Contact, err)
+	}
+	target.Notes = append(target.Notes, "it is forwarded: "+next.String())
+	return target, nil
+}
+
+// explainDialled is Explain up to the target that was dialled.
+func (d *Dialer) explainDialled(ctx context.Context, q Query) (dialplan.Target, error) {
 	r := dialplan.Request{To: dialplan.Number(q.Dialled), Call: rights.Call{Account: q.Account}}
 	if q.User != "" {
 		user, customer := d.config.Directory.User(ctx, q.User)
@@ -66,5 +83,48 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 	if err == nil {
 		err = d.Gate.Check(ctx, account, target)
 	}
-	return target, err
+	if err != nil || q.Forwarding || target.IsEmergency() || !target.IsBridged() {
+		return target, err
+	}
+	return d.withCallerID(ctx, r.Actor.User, account, target)
+}
+
+// withCallerID checks the leg that goes to a target, and adds what it presents. user is nil unless a phone dials.
+func (d *Dialer) withCallerID(ctx context.Context, user *store.SIPUser, a store.Account, t dialplan.Target) (dialplan.Target, error) {
+	var err error
+	in := Invitation{Room: TwoPartyRoom(a, "", d.node.Place.Site)}
+	if user == nil {
+		err = d.present(ctx, &in, a, t)
+	} else {
+		in, _, err = d.secondLeg(ctx, d.BridgeTo(t), store.CallerIdentity{
+			Name: user.Name, Number: user.Username, User: user.Username, Customer: a.CustomerID, Outside: user.Number, Withheld: t.Grant.Withheld,
+		})
+	}
+	if err != nil || !t.IsNumber() {
+		return t, err
+	}
+	t.Presented = call.Anonymous
+	if in.shown.Number != "" {
+		t.Presented = "+" + in.shown.Number
+	}
+	if in.lacksCallerID(t) {
+		t.Notes = append(t.Notes, noCallerID)
+	}
+	return t, nil
+}
+
+// secondLeg prepares the call that a forwarding handler would make for a caller, and returns its target or its refusal.
+func (d *Dialer) secondLeg(ctx context.Context, h dialplan.Handler, caller store.CallerIdentity) (Invitation, dialplan.Target, error) {
+	account, err := d.config.Directory.Account(ctx, store.Scope{}, h.Forwarding.AccountID)
+	if err != nil {
+		return Invitation{}, dialplan.Target{}, fmt.Errorf("account %s: %w", h.Forwarding.AccountID, err)
+	}
+	h.Forwarding.Caller = &caller
+	in := d.invitationOf(conference.CallOut{Room: ForwardingRoom(account, h, d.node.Place.Site), Number: h.Forwarding.Number()})
+	in.explained = true
+	payer, target, err := d.plan(ctx, &in)
+	if err == nil {
+		err = cmp.Or(d.Gate.Check(ctx, payer, target), d.present(ctx, &in, payer, target))
+	}
+	return in, target, err
 }

@@ -66,6 +66,8 @@ type Invitation struct {
 	shown  identity.Presentation
 	passed history
 	forked forkedCall
+	// explained is set if no call is made, so that this node's load does not matter.
+	explained bool
 }
 
 // Waiting has the data of a caller who waits for the callee.

@@ -98,7 +98,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 
 // available returns why this node cannot make a call now.
 func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
-	if in.emergencyTo(target) != nil {
+	if in.explained || in.emergencyTo(target) != nil {
 		return nil
 	}
 	endpoint := !target.IsNumber() && target.Kind != dialplan.OwnRoom
@@ -148,6 +148,15 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	}
 	in.customize(inside)
 	return err
+}
+
+// noCallerID is what traces and explanations say of a call that lacksCallerID.
+const noCallerID = "the call has no caller ID, and many carriers refuse anonymous calls: " +
+	"set the user's --number or the account's --calls-from"
+
+// lacksCallerID reports whether a carrier gets an anonymous call although the caller has not asked for that.
+func (in *Invitation) lacksCallerID(to dialplan.Target) bool {
+	return to.Kind == dialplan.Carrier && in.shown.Number == "" && !in.shown.Private && in.shown.IMS == nil
 }
 
 // customize adds a customer application's display name and headers to what the callee is shown. One of our own numbers is shown Caller.

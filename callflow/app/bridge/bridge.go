@@ -71,12 +71,9 @@ func (f *forwarder) authorize(m *member.Member) error {
 	if err != nil {
 		return err
 	}
-	room := outbound.TwoPartyRoom(account, c.Target.Number, c.Node.Place.Site)
-	room.Forward, room.Language, room.FromConference = c.Target.Forwarding, c.Target.Language, c.Party.FromConference
-	number := room.Forward.Number()
-	if number != "" {
-		room.Calls, room.Forward.Contact = []string{number}, ""
-	}
+	room := outbound.ForwardingRoom(account, c.Target, c.Node.Place.Site)
+	room.FromConference = c.Party.FromConference
+	number := c.Target.Forwarding.Number()
 	dialled := number != "" && c.Target.ID == "" // by a SIP user
 	if dialled {
 		room.Name = c.Party.User + " to +" + number
