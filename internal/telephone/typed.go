@@ -8,11 +8,14 @@ import (
 	"github.com/nyaruka/phonenumbers"
 )
 
-// Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS.
+// Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS. It refuses a block or a list.
 func (c Country) Typed(text string) (string, error) {
 	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
 	if extension != "" {
 		return "", fmt.Errorf("%q has an extension; write the number without it", text)
+	}
+	if err := c.checkSingle(text); err != nil {
+		return "", err
 	}
 	if phonenumbers.IsAlphaNumber(phone) {
 		phone = phonenumbers.ConvertAlphaCharactersInNumber(phone)
