@@ -43,7 +43,6 @@ func printApplication(t task, v v1.Application) error {
 	if t.json {
 		return t.one(v)
 	}
-	v.Warnings = nil
 	if v.Script != "" {
 		v.Script = fmt.Sprintf("%d lines; conclave applications show --script prints them", strings.Count(v.Script, "\n"))
 	}
@@ -174,7 +173,6 @@ func sendApplication(t task, method, path string, body any) error {
 	if err := client.Send(t, t.node, method, path, body, &v); err != nil {
 		return err
 	}
-	showWarnings(t.cmd.ErrOrStderr(), v.Warnings)
 	return printApplication(t, v)
 }
 

@@ -60,7 +60,9 @@ cannot be removed: add another one with its code space first, or remove the room
 
 func addNumber(c *connection) *cobra.Command {
 	var in v1.NewAccessNumber
-	cmd := &cobra.Command{Use: "add NUMBER", Short: "Add an access number", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "add NUMBER", Short: "Add an access number, or a block of them", Args: cobra.ExactArgs(1),
+		Long: `A block, such as "+49 89 55502 00-99" or +49895550210..25, adds each of its numbers with the same settings.
+They are listed one by one. The commands edit and remove take one of them, or a block.`,
 		Example: "  conclave numbers add 498912345678 --code-space 18665552637\n" +
 			"  conclave numbers add 498912345679 --room \"Demo room\"\n" +
 			"  conclave numbers add 498912345670 --forward sip:100@pbx.example.com --account conf1234",

@@ -103,7 +103,7 @@ func (c *connection) run(do func(task) error) func(*cobra.Command, []string) err
 			}
 		}
 		err = do(task{Context: cmd.Context(), cmd: cmd, args: args, node: node,
-			printer: printer{w: cmd.OutOrStdout(), json: c.output == "json"}})
+			printer: printer{w: cmd.OutOrStdout(), json: c.output == "json", warnings: cmd.ErrOrStderr()}})
 		noteNodes(cmd.ErrOrStderr(), told)
 		return err
 	}

@@ -13,15 +13,22 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/nearest"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // maxListedIDs is how many IDs an error lists.
 const maxListedIDs = 10
 
+// maxCompared is how many items are searched for the nearest name.
+const maxCompared = 5000
+
+// unknownName is the error for a name that no item has.
+type unknownName struct{ error }
+
 // pick finds a list item by name, preferring an exact match to similar ones. what names the kind of item.
 func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T) string) (string, error) {
-	var found, alike []string
+	var found, alike, others []string
 	for item, err := range list {
 		switch {
 		case err != nil:
@@ -30,6 +37,8 @@ func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T)
 			found = append(found, id(item))
 		case store.SameName(called(item), name):
 			alike = append(alike, id(item))
+		default:
+			others = append(others, called(item))
 		}
 		if len(found) > maxListedIDs {
 			break
@@ -40,7 +49,7 @@ func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T)
 	}
 	switch n := len(found); {
 	case n == 0:
-		return "", fmt.Errorf("no %s is called %q", what, name)
+		return "", unknownName{fmt.Errorf("no %s is called %q%s", what, name, nearest.Hint(name, others))}
 	case n == 1:
 		return found[0], nil
 	case n > maxListedIDs:
@@ -57,6 +66,9 @@ func lookUp[T any](t task, path, parameter, what, name string, id, called func(T
 	if errors.As(err, &refused) && refused.Status == http.StatusUnprocessableEntity {
 		// A node of an earlier release does not know the parameter.
 		return pick(client.List[T](t, t.node, path, longPages()), what, name, id, called)
+	}
+	if errors.As(err, new(unknownName)) { // the node has sent no names to suggest
+		return pick(limited[T](t, path, newQuery(), maxCompared), what, name, id, called)
 	}
 	return found, err
 }

@@ -42,7 +42,8 @@ func TestRoomByName(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for name, want := range map[string]string{"Sales": "1", "Sales ": "3", "Büro": "2", " Sales": "one of 1, 3", "Twin": "one of 4, 5", "Many": "more than 10", "Nobody": "no room"} {
+		for name, want := range map[string]string{"Sales": "1", "Sales ": "3", "Büro": "2", " Sales": "one of 1, 3", "Twin": "one of 4, 5", "Many": "more than 10", "Nobody": "no room",
+			"Twni": `did you mean "Twin"`} {
 			id, err := task{Context: t.Context(), node: c}.room(name)
 			if err != nil {
 				id = err.Error()

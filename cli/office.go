@@ -80,6 +80,7 @@ func assignments(kind, example string, arguments []string) (map[string]string, e
 var argumentHints = map[string]string{"slot": " 1-9", "required": " ...", "optional": " [...]"}
 
 func printOffice(p printer, v v1.Office) error {
+	defer p.warn(v)
 	if p.json {
 		return p.encode(v)
 	}

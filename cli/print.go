@@ -20,6 +20,8 @@ import (
 type printer struct {
 	w    io.Writer
 	json bool
+	// warnings gets those of an object, so that they are seen when its output is redirected. It may be nil.
+	warnings io.Writer
 }
 
 // done prints a success message. With JSON output, the exit status alone reports success.
@@ -31,12 +33,23 @@ func (p printer) done(format string, args ...any) {
 
 // one prints one object.
 func (p printer) one(v any) error {
+	defer p.warn(v)
 	if p.json {
 		return p.encode(v)
 	}
 	t := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
 	printFields(t, "", reflect.ValueOf(v))
 	return t.Flush()
+}
+
+// warn prints the field Warnings of a response, if it has one.
+func (p printer) warn(v any) {
+	if value := reflect.Indirect(reflect.ValueOf(v)); value.Kind() == reflect.Struct && p.warnings != nil {
+		if field := value.FieldByName("Warnings"); field.IsValid() {
+			warnings, _ := field.Interface().([]string)
+			showWarnings(p.warnings, warnings)
+		}
+	}
 }
 
 func (p printer) encode(v any) error {
@@ -57,6 +70,7 @@ func printFields(w io.Writer, of string, v reflect.Value) {
 		switch value := reflect.Indirect(v.Field(i)); {
 		case f.Anonymous:
 			printFields(w, of, value)
+		case name == "warnings": // see warn
 		case !value.IsValid(), v.Field(i).IsZero() && strings.Contains(f.Tag.Get("json"), "omit"):
 		case value.Type() == reflect.TypeFor[[]string]():
 			fmt.Fprintf(w, "%s\t%s\n", name, plain(strings.Join(value.Interface().([]string), ", ")))

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
 )
@@ -25,9 +23,8 @@ func TestWarningsOfASavedApplicationGoToStandardError(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out, errs strings.Builder
-	cmd := &cobra.Command{}
-	cmd.SetErr(&errs)
-	err = sendApplication(task{Context: t.Context(), cmd: cmd, node: c, printer: printer{w: &out}}, http.MethodPost, "/applications", nil)
+	p := printer{w: &out, warnings: &errs}
+	err = sendApplication(task{Context: t.Context(), node: c, printer: p}, http.MethodPost, "/applications", nil)
 	if err != nil || errs.String() != "Warning: nobody hears it.\n" || strings.Contains(out.String(), "nobody") {
 		t.Errorf("%v; standard error %q, output %q", err, errs.String(), out.String())
 	}

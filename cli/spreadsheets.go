@@ -94,10 +94,13 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 				}
 				return err
 			}
-			return showImport(t.printer, r)
+			if err := showImport(t.printer, r); err != nil || r.Refused == 0 {
+				return err
+			}
+			return fmt.Errorf("%s: the import would fail, because %d of %d rows are refused", t.args[0], r.Refused, len(r.Lines))
 		})}
 	f := cmd.Flags()
-	f.BoolVar(&dryRun, "dry-run", false, "only show what each row would do")
+	f.BoolVar(&dryRun, "dry-run", false, "only show what each row would store; fails if the import would")
 	f.StringVar(&sheet, "sheet", "", "`NAME` of the sheet; default: the first that has the columns")
 	f.StringVar(&days, "days", "", "order of dates such as 03/04/2027: day-first or month-first; default: inferred from the other dates")
 	f.StringVar(&encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")

@@ -14,17 +14,18 @@ import (
 
 // clusterStatus is the content of the portal's first page.
 type clusterStatus struct {
-	Alarms       []v1.Alarm `json:"alarms"`
-	Setup        *v1.Setup  `json:"setup,omitempty"` // nil if the node has no checklist, or could not read it
-	SetupProblem string     `json:"setupProblem,omitempty"`
+	Alarms       []v1.Alarm   `json:"alarms"`
+	Setup        *v1.Setup    `json:"setup,omitempty"` // nil if the node has no checklist, or could not read it
+	SetupProblem string       `json:"setupProblem,omitempty"`
+	Warnings     []v1.Warning `json:"warnings,omitempty"`
 }
 
 func statusCommand() *cobra.Command {
 	c := &connection{}
 	var skip, unskip []string
 	cmd := &cobra.Command{Use: "status", Short: "Show the alarms, and the steps that remain to set up", Args: cobra.NoArgs,
-		Long: `Shows the cluster's alarms, and the first-run checklist while a step of it is open. Skip the optional
-steps that you do not need: trunk, number, room, browsers and phones.`,
+		Long: `Shows the cluster's alarms, the settings that refer to something that does not exist, and the first-run
+checklist while a step of it is open. Skip the optional steps that you do not need, such as trunk or browsers.`,
 		Example: "  conclave status\n  conclave status --skip trunk,browsers",
 		RunE: c.run(func(t task) error {
 			if err := skipSteps(t, skip, true); err != nil {
@@ -66,7 +67,13 @@ func readStatus(t task, alarms []v1.Alarm) clusterStatus {
 		s.Setup = &setup
 	} else if !client.IsNotFound(err) { // a node of an earlier release has no checklist
 		s.SetupProblem = err.Error()
+		return s
 	}
+	warnings, err := client.Get[v1.Page[v1.Warning]](t, t.node, "/setup/warnings", nil)
+	if err != nil && !client.IsNotFound(err) {
+		s.SetupProblem = err.Error()
+	}
+	s.Warnings = warnings.Items
 	return s
 }
 
@@ -78,12 +85,20 @@ func printStatus(w io.Writer, s clusterStatus) {
 		}
 		fmt.Fprintf(w, "%s\n  %s%s\n", plain(a.What), since, plain(a.Do))
 	}
+	for _, warning := range s.Warnings[:min(len(s.Warnings), shownRows)] {
+		object := fmt.Sprintf("%s %q", warning.Kind, warning.Name)
+		if warning.Customer != "" {
+			object += " of " + warning.Customer
+		}
+		showWarnings(w, []string{object + ": " + warning.Problem})
+	}
+	showMore(w, len(s.Warnings))
 	switch {
 	case s.SetupProblem != "":
 		fmt.Fprintf(w, "The setup could not be checked: %s\n", plain(s.SetupProblem))
 	case s.Setup != nil && !s.Setup.Complete:
 		printChecklist(w, *s.Setup)
-	case len(s.Alarms) == 0:
+	case len(s.Alarms)+len(s.Warnings) == 0:
 		fmt.Fprintln(w, "All is well.")
 	}
 }

@@ -47,6 +47,7 @@ func (n *Node) newAPI() http.Handler {
 		Trunks:    n.trunks,
 		Carriers:  n.carrierTracker,
 		Codecs:    nodes.Codecs(n.audio.Codecs),
+		Languages: n.prompts.Languages,
 
 		Cluster:     n.apiCluster(),
 		OfficeState: n.office.State,

@@ -8,6 +8,7 @@ import (
 // Draft is a view of the store that collects changes in memory: see [Store.Draft]. Its methods have the contracts of
 // the Store's, and its reads see its writes. The ids of what it creates must be new.
 type Draft interface {
+	NameLister
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 	TariffNamed(ctx context.Context, idOrName string) (Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (Product, error)
@@ -44,6 +45,7 @@ type Draft interface {
 	CreateAccessNumber(ctx context.Context, n AccessNumber) error
 	// UpdateAccessNumber does not see the draft's changes to rooms.
 	UpdateAccessNumber(ctx context.Context, n AccessNumber) error
+	DeleteAccessNumber(ctx context.Context, id AccessNumberID) error
 
 	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
 	PutSIPUser(ctx context.Context, u SIPUser) error

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"unicode"
@@ -93,4 +94,25 @@ func clean(field, name string) error {
 		return invalid(field, name, "it must be normalized by CleanName")
 	}
 	return nil
+}
+
+// Named is a kind of object that others refer to by name.
+type Named string
+
+const (
+	NamedCustomer    Named = "customer"
+	NamedAccount     Named = "account"
+	NamedRoom        Named = "room"
+	NamedApplication Named = "application"
+	NamedTariff      Named = "tariff"
+	NamedProduct     Named = "product"
+	NamedCarrier     Named = "carrier"
+	NamedUser        Named = "SIP user"
+	NamedGroup       Named = "group"
+)
+
+// NameLister supplies the names that an error about a missing object may suggest.
+type NameLister interface {
+	// NamesOf returns sorted names that the scope may list. To bound its cost, it may leave some out.
+	NamesOf(ctx context.Context, s Scope, kind Named) ([]string, error)
 }

@@ -14,6 +14,8 @@ import (
 type Offices interface {
 	// Office returns a customer's settings. It is ErrNotFound if they have never been changed.
 	Office(ctx context.Context, c CustomerID) (Office, error)
+	// ListOffices returns the settings that have been changed, by the ids of their customers.
+	ListOffices(ctx context.Context, s Scope, p Page) ([]Office, error)
 	// EditOffice changes the settings atomically, and returns them. edit may run more than once.
 	EditOffice(ctx context.Context, c CustomerID, edit func(*Office) error) (Office, error)
 	// SIPUserByExtension finds a user of a customer.

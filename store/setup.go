@@ -20,6 +20,8 @@ type Inventory struct {
 	Unlocated struct{ Customer, User string }
 	// WithoutNumber is the name of a customer with SIP users but no number for callbacks, if there is one and an emergency route.
 	WithoutNumber string
+	// Anonymous is a SIP user who may call outside numbers and has no caller ID, if there is one and a route.
+	Anonymous string
 	// Unprotected is true without a protection period, as after an upgrade from a release that had none.
 	Unprotected bool
 	// Skipped are the setup steps that the operator does not need, by name.

@@ -61,6 +61,7 @@ type Store interface {
 // Removing a referenced object returns ErrInUse, which names the first references. Customers, accounts and tariffs are soft-deleted,
 // because history refers to them. They can be read and restored, but nothing new can refer to them.
 type Catalogue interface {
+	NameLister
 	// Names returns the names of the customers, accounts, tariffs, products, rooms and applications with these ids.
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 

@@ -29,7 +29,7 @@ var portalModules = map[string]string{
 	"views/retention.js": "get-retention edit-retention list-customer-retention get-customer-retention edit-customer-retention",
 
 	"views/cluster*": `get-cluster get-load acknowledge-alarms get-trust rotate-keys remove-node preview-drain-node drain-node
-		preview-drain-site drain-site force-site get-journal discard-records requeue-records get-setup edit-setup`,
+		preview-drain-site drain-site force-site get-journal discard-records requeue-records get-setup edit-setup list-warnings`,
 	"views/codecs.js":    "list-codecs",
 	"views/calls.js":     "list-calls get-call",
 	"views/push.js":      "list-push-gateways put-push-gateway remove-push-gateway",

@@ -199,5 +199,5 @@ func TestImportOfDatesAndNumbers(t *testing.T) {
 	room(`"start":"2037-02-03T10:00"`)
 	room(`"maxParticipants":1200`)
 	f.wants(f.imported("customer", "rooms?days=day-first", head+first), "2 One same")
-	f.wants(f.imported("customer", "rooms?days=month-first", head+first), "2 One changed schedule start 2037-02-03T10:00>2037-03-02 10:00")
+	f.wants(f.imported("customer", "rooms?days=month-first", head+first), "2 One changed schedule start 2037-02-03T10:00>2037-03-02T10:00")
 }

@@ -53,7 +53,7 @@ func TestCallingSettingsOfSIPUsers(t *testing.T) {
 	f.wants(strings.Join(changes, ", "), "callsOut false>true, name Ann Lee>, number 49891234567>, password >, username ann>anne")
 
 	f.wants(f.imported("operator", "sip-users", "username,calls out,name,number\nbob,no,Bob,+49 89 1234567\n"),
-		"2 bob changed calls out yes>no name >Bob number >+49 89 1234567")
+		"2 bob changed calls out yes>no name >Bob number >49891234567")
 	_, file := f.ask("operator", http.MethodGet, "/api/v1/spreadsheets/sip-users?format=csv&raw=true", "")
 	if !strings.Contains(file, "no,Bob,") {
 		t.Errorf("the export lacks the settings:\n%s", file)

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
@@ -54,12 +55,12 @@ func registerApplications(s *rest.Server) {
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/applications", ID: "add-application", Tag: tag,
 		Summary: "Add a customer application",
 		Doc:     "Only this response contains its secret. An operator routes an access number to it.", Access: auth.Manager,
-		Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, h.AddApplication)
+		Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, references.Warn(s, h.AddApplication))
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/applications/{application}", ID: "get-application", Tag: tag,
 		Summary: "Show a customer application", Access: auth.Reader, Errors: missing}, h.getApplication)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/applications/{application}", ID: "edit-application", Tag: tag,
 		Summary: "Change a customer application",
-		Doc:     "Active calls are not affected.", Access: auth.Manager, Errors: missing}, h.editApplication)
+		Doc:     "Active calls are not affected.", Access: auth.Manager, Errors: missing}, references.Warn(s, h.editApplication))
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/applications/{application}", ID: "remove-application", Tag: tag,
 		Summary: "Remove a customer application",
 		Doc:     "This fails while an access number is routed to it.", Access: auth.Manager, Errors: missing}, h.removeApplication)
@@ -267,8 +268,10 @@ func (h ApplicationResource) removeApplication(ctx context.Context, in *InApplic
 // SetApplication has the calls to a number go to an application.
 func SetApplication(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, application string) error {
 	p, err := d.Application(ctx, store.Scope{CustomerID: n.CustomerID}, application)
-	if err != nil {
-		return problem.Reference(err, "application "+problem.Excerpt(application))
+	if errors.Is(err, store.ErrNotFound) {
+		return lookup.Missing(ctx, d, http.StatusUnprocessableEntity, store.NamedApplication, application)
+	} else if err != nil {
+		return err
 	}
 	if n.RoomID != "" || n.EarlyMedia || n.Application != store.ApplicationConference && n.Application != store.ApplicationProgram {
 		return problem.New(http.StatusUnprocessableEntity,

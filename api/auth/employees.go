@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/internal/nearest"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -71,7 +71,7 @@ func (s *Service) employment(ctx context.Context, p store.Person, account, usern
 			return e, err
 		}
 		if !own {
-			return e, problem.Reference(store.ErrNotFound, fmt.Sprintf("SIP user %q", *username))
+			return e, s.missing(ctx, store.Scope{CustomerID: p.CustomerID}, store.NamedUser, *username)
 		}
 		e = store.Employment{AccountID: cmp.Or(e.AccountID, u.AccountID), UserKey: u.Key()}
 	}
@@ -89,10 +89,19 @@ func (s *Service) namedAccount(ctx context.Context, customer store.Scope, idOrNa
 	if errors.Is(err, store.ErrNotFound) {
 		a, err = s.cfg.Store.AccountByName(ctx, customer, idOrName)
 	}
-	if err == nil && !a.RemovedAt.IsZero() {
-		err = store.ErrNotFound
+	if errors.Is(err, store.ErrNotFound) || err == nil && !a.RemovedAt.IsZero() {
+		return "", s.missing(ctx, customer, store.NamedAccount, idOrName)
 	}
-	return a.ID, problem.Reference(err, fmt.Sprintf("account %q", idOrName))
+	return a.ID, err
+}
+
+// missing returns the error for a name that a customer does not have, with the nearest one if the caller may see that customer.
+func (s *Service) missing(ctx context.Context, customer store.Scope, kind store.Named, typed string) error {
+	var names []string
+	if CallerOf(ctx).Scope.Covers(customer.CustomerID, "") {
+		names, _ = s.cfg.Store.NamesOf(ctx, customer, kind) // the message is right without a hint too
+	}
+	return problem.New(http.StatusUnprocessableEntity, "%s %q not found%s; check its id or name", kind, typed, nearest.Hint(typed, names))
 }
 
 func (s *Service) onlyAccount(ctx context.Context, customer store.Scope) (store.AccountID, error) {

@@ -14,6 +14,7 @@ import (
 
 // Store is the part of the store that a Service uses.
 type Store interface {
+	store.NameLister
 	store.People
 	TokenFinder
 	ListCustomers(ctx context.Context, s store.Scope, p store.Page) ([]store.Customer, error)

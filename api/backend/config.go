@@ -51,7 +51,9 @@ type Config struct {
 	Replay  Replay
 	// Codecs lists this node's codecs; see the function Codecs.
 	Codecs []v1.Codec
-	Files  Files
+	// Languages lists those in which this node has prompts. If it is nil, there is only English.
+	Languages func() []string
+	Files     Files
 	// Recordings has their copies, films and links.
 	Recordings RecordingServices
 	// Workers parse customers' files. If it is nil, the API starts its own.

@@ -37,7 +37,7 @@ func (h *liveCalls) explainDestination(ctx context.Context, in *struct {
 		q.Account = account.ID
 	}
 	target, err := h.inviter.Explain(ctx, q)
-	v := v1.Destination{Kind: string(target.Kind), Target: target.CallerID(), Carriers: []string{}}
+	v := v1.Destination{Kind: string(target.Kind), Target: target.CallerID(), CallerID: target.Presented, Carriers: []string{}}
 	switch {
 	case err == nil:
 		v.Allowed, v.Explanation = true, target.String()

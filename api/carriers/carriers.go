@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -50,7 +51,7 @@ func registerCarriers(s *rest.Server) {
 		Summary: "List carriers", Access: auth.Operator}, h.listCarriers)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPut, Path: "/carriers/{carrier}", ID: "put-carrier", Tag: "Calls to the outside",
 		Summary: "Create or replace a carrier", Doc: "The carrier is created if it does not exist.",
-		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putCarrier)
+		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, references.Warn(s, h.putCarrier))
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/carriers/{carrier}", ID: "get-carrier", Tag: "Calls to the outside",
 		Summary: "Show a carrier", Access: auth.Operator, Errors: []int{http.StatusNotFound}}, lookup.WithFound(h.carrier, h.getCarrier))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/carriers/{carrier}", ID: "edit-carrier", Tag: "Calls to the outside",
@@ -95,7 +96,7 @@ func (h carrierResource) carrierNow(c store.Carrier) v1.Carrier {
 func (h carrierResource) carrier(ctx context.Context, idOrName string) (store.Carrier, error) {
 	c, err := h.store.CarrierNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusNotFound, "carrier %q not found; list the carriers to check its id or name", idOrName)
+		err = lookup.Missing(ctx, h.store, http.StatusNotFound, store.NamedCarrier, idOrName)
 	}
 	return c, err
 }

@@ -89,7 +89,6 @@ func TestChoicesAreThoseOfTheAPI(t *testing.T) {
 
 // TestRoomFieldsEndToEnd in e2e takes each room setting through the CLI, the spreadsheet and the portal.
 func TestSettingsHaveFlagsAndColumns(t *testing.T) {
-	withoutColumn := []string{"schedule.earlySeconds", "schedule.warningSeconds"}
 	for _, c := range []struct {
 		table              Table
 		settings, defaults any
@@ -97,7 +96,7 @@ func TestSettingsHaveFlagsAndColumns(t *testing.T) {
 		for _, f := range c.table.Fields {
 			switch {
 			case f.TypeIn(c.settings) == nil:
-			case f.Usage+f.EditUsage == "" || f.Column == "" && !slices.Contains(withoutColumn, f.Path) || !c.table.Readable(f):
+			case f.Usage+f.EditUsage == "" || f.Column == "" || !c.table.Readable(f):
 				t.Errorf("%s: %s lacks a flag, a column, or its field in the response", c.table.Name, f.Path)
 			case f.Kind == Bool && f.Get(c.defaults) != (f.Default == true):
 				t.Errorf("%s: the flag of %s has the default %v, want %v", c.table.Name, f.Path, f.Default, f.Get(c.defaults))

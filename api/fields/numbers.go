@@ -51,7 +51,7 @@ var Numbers = Table{Name: "numbers", View: v1.AccessNumber{}, Requests: numberRe
 	{Path: "application", KeyedAs: "leadsTo", Kind: Enum,
 		Flag: "leads-to", EditUsage: "new `KIND` of destination: conference, callback, forward (--forward) or program (--application)"},
 	id,
-	{Path: "showsWithheld", Kind: Bool,
+	{Path: "showsWithheld", Kind: Bool, Column: "shows withheld",
 		Flag: "shows-withheld", Usage: "let its customer read withheld numbers in the records, as for a toll-free number",
 		Control: Control{Section: "settings", Label: "Show withheld numbers",
 			Hint: "The customer can read them in its records, as for a toll-free number."}},

@@ -11,11 +11,13 @@ import (
 
 	"github.com/conclave-voice/conclave/api/accounts"
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/numbers"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/rooms"
 	"github.com/conclave-voice/conclave/api/sheets"
@@ -55,7 +57,8 @@ func spreadsheetKinds(s *rest.Server) []spreadsheetKind {
 
 // spreadsheetBackend is the sheets.Source and the sheets.Target of a resource.
 type spreadsheetBackend struct {
-	db       lookup.Store
+	db       backend.Store
+	cluster  references.Cluster
 	drafts   drafts.Drafter
 	resource spreadsheetKind
 }
@@ -72,6 +75,10 @@ func (b spreadsheetBackend) Draft(ctx context.Context, do func(context.Context, 
 	return b.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) error { return do(ctx, spreadsheetDraft{d, b.resource}) })
 }
 
+func (b spreadsheetBackend) Warnings(ctx context.Context, views []any) [][]string {
+	return references.OfImport(ctx, b.db, b.cluster, auth.CallerOf(ctx).Scope, views)
+}
+
 // spreadsheetDraft is the sheets.Draft of a resource.
 type spreadsheetDraft struct {
 	*drafts.Draft
@@ -82,11 +89,11 @@ func (b spreadsheetDraft) Find(ctx context.Context, row sheets.Row) (any, error)
 	return b.resource.find(ctx, b.Draft, row)
 }
 
-func (b spreadsheetDraft) Create(ctx context.Context, key sheets.Key, body []byte) error {
+func (b spreadsheetDraft) Create(ctx context.Context, key sheets.Key, body []byte) (any, error) {
 	return b.resource.create.run(ctx, b.Draft, key, body)
 }
 
-func (b spreadsheetDraft) Update(ctx context.Context, key sheets.Key, body []byte) error {
+func (b spreadsheetDraft) Update(ctx context.Context, key sheets.Key, body []byte) (any, error) {
 	return b.resource.update.run(ctx, b.Draft, key, body)
 }
 
@@ -95,16 +102,28 @@ func (b spreadsheetDraft) TariffCurrency(ctx context.Context, idOrName string) (
 	return t.Currency, err
 }
 
+func (b spreadsheetDraft) OwnsNumber(ctx context.Context, account, number string) (bool, error) {
+	a, err := lookup.AccountIn(ctx, b.Draft, account)
+	if err != nil {
+		return false, err
+	}
+	n, err := lookup.Number(ctx, b.Draft, b.Country, number)
+	if problem.Status(err) == http.StatusNotFound {
+		return false, nil
+	}
+	return n.CustomerID == a.CustomerID, err
+}
+
 // writeHandler calls the handler of an operation that has a body, without an HTTP request.
 type writeHandler struct {
 	body reflect.Type
-	run  func(ctx context.Context, d *drafts.Draft, key sheets.Key, body []byte) error
+	run  func(ctx context.Context, d *drafts.Draft, key sheets.Key, body []byte) (any, error)
 }
 
 // writer adapts a handler. idField is the field of its input that takes the object's id from the path; empty if there is none.
-func writer[I, O any](handle func(context.Context, *drafts.Draft, *I) (*O, error), idField string) writeHandler {
+func writer[I, O any](handle func(context.Context, *drafts.Draft, *I) (*rest.Reply[O], error), idField string) writeHandler {
 	body, _ := reflect.TypeFor[I]().FieldByName("Body")
-	return writeHandler{body: body.Type, run: func(ctx context.Context, d *drafts.Draft, key sheets.Key, text []byte) error {
+	return writeHandler{body: body.Type, run: func(ctx context.Context, d *drafts.Draft, key sheets.Key, text []byte) (any, error) {
 		in := new(I)
 		v := reflect.ValueOf(in).Elem()
 		if idField != "" {
@@ -114,10 +133,13 @@ func writer[I, O any](handle func(context.Context, *drafts.Draft, *I) (*O, error
 			f.SetString(key.Realm)
 		}
 		if err := json.Unmarshal(text, v.FieldByName("Body").Addr().Interface()); err != nil {
-			return problem.New(http.StatusUnprocessableEntity, "%s", err)
+			return nil, problem.New(http.StatusUnprocessableEntity, "%s", err)
 		}
-		_, err := handle(ctx, d, in)
-		return err
+		out, err := handle(ctx, d, in)
+		if err != nil {
+			return nil, err
+		}
+		return &out.Body, nil
 	}}
 }
 

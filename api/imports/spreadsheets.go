@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/sheets"
 	"github.com/conclave-voice/conclave/api/usage"
@@ -32,7 +33,7 @@ func Register(s *rest.Server) {
 	schemas := s.Huma.OpenAPI().Components.Schemas
 	for _, r := range spreadsheetKinds(s) {
 		name, plural := r.kind.Name, strings.ReplaceAll(r.kind.Name, "-", " ")
-		target := spreadsheetBackend{s.Store, drafts.New(s), r}
+		target := spreadsheetBackend{s.Store, references.ClusterOf(s), drafts.New(s), r}
 		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: backend.AsProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body)}
 		rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/spreadsheets/" + name, ID: "export-" + name, Tag: "Spreadsheets",

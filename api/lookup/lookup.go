@@ -18,6 +18,7 @@ import (
 // Store finds the objects that a request names. The store and a draft implement it.
 type Store interface {
 	backend.AccountFinder
+	store.NameLister
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	CustomersNamed(ctx context.Context, s store.Scope, name string) ([]store.Customer, error)
@@ -68,7 +69,7 @@ func AccountIn(ctx context.Context, db Store, idOrName string) (store.Account, e
 	a, err := Account(ctx, db, idOrName)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
-		return a, problem.New(http.StatusUnprocessableEntity, "account %q not found; list the accounts to check its id or name", idOrName)
+		return a, Missing(ctx, db, http.StatusUnprocessableEntity, store.NamedAccount, idOrName)
 	case err == nil && !a.RemovedAt.IsZero():
 		return a, problem.New(http.StatusUnprocessableEntity, "account %q has been removed; restore it first", a.Name)
 	}
@@ -105,7 +106,7 @@ func CustomerIn(ctx context.Context, db Store, idOrName string) (store.CustomerI
 	var p interface{ GetStatus() int }
 	switch {
 	case errors.As(err, &p) && p.GetStatus() == http.StatusNotFound:
-		return "", problem.New(http.StatusUnprocessableEntity, "%s", err)
+		return "", Missing(ctx, db, http.StatusUnprocessableEntity, store.NamedCustomer, idOrName)
 	case err == nil && !c.RemovedAt.IsZero():
 		return "", problem.New(http.StatusUnprocessableEntity, "customer %q has been removed; restore it first", c.Name)
 	}
@@ -146,7 +147,7 @@ func ProductID(ctx context.Context, db Store, idOrName string) (store.ProductID,
 	}
 	p, err := db.ProductNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusUnprocessableEntity, "product %q not found; list the products to check its id or name", idOrName)
+		err = Missing(ctx, db, http.StatusUnprocessableEntity, store.NamedProduct, idOrName)
 	}
 	return p.ID, err
 }
@@ -161,7 +162,7 @@ func RoomIn(ctx context.Context, db Store, idOrName string) (store.RoomID, error
 	case err != nil:
 		return "", err
 	case len(found) == 0:
-		return "", problem.New(http.StatusUnprocessableEntity, "room %q not found; list the rooms to check its id or name", idOrName)
+		return "", Missing(ctx, db, http.StatusUnprocessableEntity, store.NamedRoom, idOrName)
 	case len(found) > 1:
 		return "", problem.New(http.StatusUnprocessableEntity, "room %q: several have this name; give an id, such as %s or %s", idOrName,
 			found[0].ID, found[1].ID)
@@ -173,7 +174,7 @@ func RoomIn(ctx context.Context, db Store, idOrName string) (store.RoomID, error
 func Tariff(ctx context.Context, db Store, idOrName string) (store.Tariff, error) {
 	t, err := db.TariffNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusNotFound, "tariff %q not found; list the tariffs to check its id or name", idOrName)
+		err = Missing(ctx, db, http.StatusNotFound, store.NamedTariff, idOrName)
 	}
 	return t, err
 }

@@ -5,6 +5,8 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/setup"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -13,12 +15,13 @@ import (
 
 // checklist has the handlers of the first-run checklist.
 type checklist struct {
-	store store.Setup
-	web   setup.Web
+	store   backend.Store
+	cluster references.Cluster
+	web     setup.Web
 }
 
 func registerSetup(s *rest.Server) {
-	h := checklist{s.Store, setup.Web{PortalURL: s.PortalURL, HTTPS: s.HTTPS, Proxied: s.Proxied, Demo: s.Open}}
+	h := checklist{s.Store, references.ClusterOf(s), setup.Web{PortalURL: s.PortalURL, HTTPS: s.HTTPS, Proxied: s.Proxied, Demo: s.Open}}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/setup", ID: "get-setup", Tag: "Setup",
 		Summary: "Show the first-run checklist", Access: auth.Operator,
 		Doc: "Each step is computed from the database, and from the settings of the node that serves the request. " +
@@ -26,6 +29,14 @@ func registerSetup(s *rest.Server) {
 		h.get)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/setup", ID: "edit-setup", Tag: "Setup",
 		Summary: "Skip an optional step of the checklist, or take that back", Access: auth.Operator}, h.edit)
+	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/setup/warnings", ID: "list-warnings", Tag: "Setup",
+		Summary: "List the settings that refer to something that does not exist", Access: auth.Operator,
+		Doc: "It reads the whole configuration, and returns up to 1,000 warnings. Codecs and languages are those of this node."}, h.warnings)
+}
+
+func (h checklist) warnings(ctx context.Context, _ *rest.Empty) (*rest.Reply[v1.Page[v1.Warning]], error) {
+	found, err := references.Dangling(ctx, h.store, h.cluster, store.Scope{})
+	return rest.Unpaged(found, func(w v1.Warning) v1.Warning { return w }), err
 }
 
 func (h checklist) get(ctx context.Context, _ *rest.Empty) (*rest.Reply[v1.Setup], error) {

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/office"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -29,6 +30,7 @@ type NumberResource struct {
 	store interface {
 		lookup.Store
 		store.AccessNumbers
+		backend.Drafts
 		Office(context.Context, store.CustomerID) (store.Office, error)
 	}
 	replica backend.Copy
@@ -46,18 +48,19 @@ func registerNumbers(s *rest.Server) {
 		Summary: "List access numbers", Doc: "The list of one customer has its own numbers and the shared ones.",
 		Access: auth.Reader}, rest.WithScope(h.ListNumbers))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/numbers", ID: "add-number", Tag: "Access numbers",
-		Summary: "Add an access number", Access: auth.Operator, Status: http.StatusCreated, Errors: []int{http.StatusConflict}},
-		drafts.Handler(drafts.New(s), AddNumber))
+		Summary: "Add an access number", Doc: blockDoc,
+		Access: auth.Operator, Status: http.StatusCreated, Errors: []int{http.StatusConflict}},
+		references.Warn(s, drafts.Handler(drafts.New(s), AddNumber)))
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/numbers/{number}", ID: "get-number", Tag: "Access numbers",
 		Summary: "Show an access number", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.getNumber)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/numbers/{number}", ID: "edit-number", Tag: "Access numbers",
-		Summary: "Change an access number", Doc: "Active calls are not affected.", Access: auth.Operator,
+		Summary: "Change an access number", Doc: "Active calls are not affected. " + blockDoc, Access: auth.Operator,
 		Errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafts.Handler(drafts.New(s), EditNumber))
+		references.Warn(s, drafts.Handler(drafts.New(s), EditNumber)))
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/numbers/{number}", ID: "remove-number", Tag: "Access numbers",
 		Summary: "Remove an access number",
 		Doc: "The last number of a code space cannot be removed while it has rooms, nor can that of an emergency location. " +
-			"Accounts no longer show it as their caller ID. Active calls are not affected.",
+			"Accounts no longer show it as their caller ID. Active calls are not affected. " + blockDoc,
 		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeNumber)
 }
 
@@ -121,7 +124,7 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 		return problem.New(http.StatusUnprocessableEntity,
 			"forwarding: a forwarded number has no room or early media, and belongs to its account's customer")
 	}
-	if f.Contact, err = forwardingContact(d.Country, f.Contact); err != nil {
+	if f.Contact, err = forwardingContact(d.Country, d.Realm, f.Contact); err != nil {
 		return err
 	}
 	for i, trusted := range f.Trusted {
@@ -137,11 +140,12 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 }
 
 // forwardingContact checks a SIP URI, or makes a tel URI of a telephone number.
-func forwardingContact(country telephone.Country, contact string) (string, error) {
+func forwardingContact(country telephone.Country, realm, contact string) (string, error) {
 	if !country.Read(contact).Known() {
 		if _, err := signaling.ReadContact(contact); err != nil {
 			return "", problem.New(http.StatusUnprocessableEntity,
-				"forwarding: contact %q: %s; write it like sip:100@pbx.example.com, or a telephone number", contact, err)
+				"forwarding: contact %q: %s; write sip:%s@%s for a user or a group, a URI like sip:100@pbx.example.com, or a telephone number",
+				contact, err, userPart(contact), realm)
 		}
 		return contact, nil
 	}
@@ -151,11 +155,18 @@ func forwardingContact(country telephone.Country, contact string) (string, error
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", err)
 	case country.Emergency(contact) && dialplan.MeansExtension(country, contact):
 		return "", problem.New(http.StatusUnprocessableEntity,
-			"forwarding: contact %q: write a whole telephone number or, for an extension, the SIP address of its user", contact)
+			"forwarding: contact %q: write a whole telephone number or, for an extension, the SIP address of its user: sip:%s@%s",
+			contact, number, realm)
 	case country.Emergency(contact):
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", dialplan.ErrEmergency)
 	}
 	return store.ForwardingTo("", number).Contact, nil
+}
+
+// userPart returns what a contact that is no SIP URI has before its host.
+func userPart(contact string) string {
+	name, _, _ := strings.Cut(strings.TrimPrefix(contact, "sip:"), "@")
+	return url.PathEscape(problem.Excerpt(name))
 }
 
 func (h NumberResource) ListNumbers(ctx context.Context, scope store.Scope, in *struct {
@@ -194,11 +205,19 @@ func EditNumber(ctx context.Context, d *drafts.Draft, in *struct {
 	InNumber
 	Body v1.AccessNumberEdit
 }) (*rest.Reply[v1.AccessNumber], error) {
-	n, err := lookup.Number(ctx, d, d.Country, in.Number)
+	return forEach(d.Country, in.Number, func(number string, block []string) (*rest.Reply[v1.AccessNumber], error) {
+		if block != nil && in.Body.Number != nil {
+			return nil, problem.New(http.StatusUnprocessableEntity, "number: a block cannot be renumbered; add another, and remove this one")
+		}
+		return editOne(ctx, d, number, in.Body)
+	})
+}
+
+func editOne(ctx context.Context, d *drafts.Draft, idOrNumber string, b v1.AccessNumberEdit) (*rest.Reply[v1.AccessNumber], error) {
+	n, err := lookup.Number(ctx, d, d.Country, idOrNumber)
 	if err != nil {
 		return nil, err
 	}
-	b := in.Body
 	if b.Number != nil {
 		number, err := d.Country.Typed(*b.Number)
 		if err != nil {
@@ -273,26 +292,61 @@ func changeApplication(n *store.AccessNumber, b v1.AccessNumberEdit) error {
 }
 
 func (h NumberResource) removeNumber(ctx context.Context, in *InNumber) (*rest.Empty, error) {
-	n, err := lookup.Number(ctx, h.store, h.country, in.Number)
+	var found []store.AccessNumber
+	err := h.store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
+		found = nil
+		_, err := forEach(h.country, in.Number, func(number string, _ []string) (*rest.Reply[v1.AccessNumber], error) {
+			n, err := lookup.Number(ctx, d, h.country, number)
+			found = append(found, n)
+			return nil, err
+		})
+		return err
+	})
+	if err == nil {
+		err = h.checkNoLocation(ctx, found)
+	}
 	if err != nil {
 		return nil, err
 	}
-	if n.CustomerID != "" {
-		settings, err := h.store.Office(ctx, n.CustomerID)
-		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return nil, err
+	return &rest.Empty{}, h.store.Draft(ctx, func(ctx context.Context, d store.Draft) (err error) {
+		for _, n := range found {
+			err = cmp.Or(err, d.DeleteAccessNumber(ctx, n.ID))
 		}
-		if names := office.LocationsByNumber(settings)[n.Number]; len(names) > 0 {
-			return nil, problem.New(http.StatusConflict, "it is the caller ID of emergency calls from the location %q; give that another "+
-				"number first, with conclave emergency set-location", names[0])
-		}
-	}
-	return &rest.Empty{}, h.store.DeleteAccessNumber(ctx, n.ID)
+		return err
+	})
 }
 
-// AddNumber validates a new access number and adds it to the draft.
+// checkNoLocation refuses the removal of numbers that emergency calls present.
+func (h NumberResource) checkNoLocation(ctx context.Context, numbers []store.AccessNumber) error {
+	locations := map[store.CustomerID]map[string][]string{}
+	for _, n := range numbers {
+		if n.CustomerID != "" && locations[n.CustomerID] == nil {
+			settings, err := h.store.Office(ctx, n.CustomerID)
+			if err != nil && !errors.Is(err, store.ErrNotFound) {
+				return err
+			}
+			locations[n.CustomerID] = office.LocationsByNumber(settings)
+		}
+		if names := locations[n.CustomerID][n.Number]; len(names) > 0 {
+			return problem.New(http.StatusConflict, "%s is the caller ID of emergency calls from the location %q; give that another "+
+				"number first, with conclave emergency set-location", n.Number, names[0])
+		}
+	}
+	return nil
+}
+
+// AddNumber validates a new access number and adds it to the draft. The numbers of a block share a code space.
 func AddNumber(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewAccessNumber }) (*rest.Reply[v1.AccessNumber], error) {
-	b := in.Body
+	return forEach(d.Country, in.Body.Number, func(number string, block []string) (*rest.Reply[v1.AccessNumber], error) {
+		b := in.Body
+		if block != nil {
+			b.Number, b.CodeSpace = number, cmp.Or(b.CodeSpace, block[0])
+		}
+		return addOne(ctx, d, b)
+	})
+}
+
+func addOne(ctx context.Context, d *drafts.Draft, b v1.NewAccessNumber) (*rest.Reply[v1.AccessNumber], error) {
 	number, err := d.Country.Typed(b.Number)
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)

@@ -3,12 +3,15 @@ package office
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/drafts"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
@@ -41,6 +44,9 @@ func (h callGroups) checkDestination(ctx context.Context, g store.Group, field, 
 		return "", problem.New(http.StatusUnprocessableEntity, "%s %q: it is the group itself; choose another destination", field, to)
 	}
 	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, Account: g.AccountID, Forwarding: true})
+	if errors.Is(err, dialplan.ErrUnknown) {
+		err = fmt.Errorf("%w%s", err, lookup.MemberHint(ctx, h.store, g.CustomerID, to))
+	}
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "%s %q: %s", field, to, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -26,6 +27,7 @@ import (
 type emergencySettings struct {
 	store interface {
 		SIPUsersOf(context.Context, store.Scope, store.Page) ([]store.SIPUser, error)
+		store.NameLister
 		ListAccessNumbers(context.Context, store.Scope, store.Page) ([]store.AccessNumber, error)
 		AccessNumberByNumber(context.Context, string) (store.AccessNumber, error)
 		SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
@@ -106,7 +108,8 @@ func (h emergencySettings) checkUsers(ctx context.Context, customer store.Custom
 		}
 		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] })
 		if len(names) > 0 && len(users) < rest.MaxPage {
-			return problem.New(http.StatusUnprocessableEntity, "user %.64q: write the name of one of the customer's SIP users", names[0])
+			return problem.New(http.StatusUnprocessableEntity, "user %.64q: write the name of one of the customer's SIP users%s",
+				names[0], lookup.MemberHint(ctx, h.store, customer, names[0]))
 		}
 	}
 	return nil

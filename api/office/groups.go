@@ -245,7 +245,8 @@ func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []stri
 		}
 		switch {
 		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.realm:
-			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer", name)
+			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer%s",
+				name, lookup.MemberHint(ctx, h.store, g.CustomerID, name))
 		case err != nil:
 			return nil, err
 		case slices.Contains(g.Members, u.Username):

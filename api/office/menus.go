@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/nearest"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -36,8 +37,12 @@ func (h callGroups) setMenu(ctx context.Context, g *store.Group, b *v1.MenuEdit)
 	fields.ApplySeconds(&m.Timeout, b.TimeoutSeconds)
 	prompts, err := h.store.PromptsOf(ctx, g.CustomerID)
 	if err == nil && !slices.ContainsFunc(prompts, func(p store.Prompt) bool { return Greets(p, *g) }) {
+		var names []string
+		for _, p := range prompts {
+			names = append(names, p.Name)
+		}
 		return problem.New(http.StatusUnprocessableEntity,
-			"greeting %q: upload a prompt named custom-NAME, without a language, and give that name", m.Greeting)
+			"greeting %q: upload a prompt named custom-NAME, without a language, and give that name%s", m.Greeting, nearest.Hint(m.Greeting, names))
 	}
 	return err
 }

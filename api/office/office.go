@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/telephone"
@@ -36,7 +37,7 @@ func registerOffices(s *rest.Server) {
 		lookup.WithFound(customer, h.get))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/customers/{customer}/office", ID: "edit-office", Tag: "Office",
 		Summary: "Change a customer's office settings", Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}},
-		lookup.WithFound(customer, h.edit))
+		references.Warn(s, lookup.WithFound(customer, h.edit)))
 }
 
 // CheckNotEmergency refuses an extension that users would dial in an emergency.

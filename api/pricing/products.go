@@ -78,7 +78,7 @@ func (in InProduct) IDOrName() string { return in.Product }
 func (h productResource) product(ctx context.Context, idOrName string) (store.Product, error) {
 	p, err := h.store.ProductNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusNotFound, "product %q not found; list the products to check its id or name", idOrName)
+		err = lookup.Missing(ctx, h.store, http.StatusNotFound, store.NamedProduct, idOrName)
 	}
 	return p, err
 }

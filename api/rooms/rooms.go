@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -46,7 +47,7 @@ func registerRooms(s *rest.Server) {
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/rooms", ID: "add-room", Tag: "Rooms",
 		Summary: "Add a room", Doc: "Omitted access codes are generated at random. " + guessing,
 		Access: auth.Manager, Status: http.StatusCreated, Errors: []int{http.StatusConflict, http.StatusTooManyRequests}},
-		owners.addRoom)
+		references.Warn(s, owners.addRoom))
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/rooms/{room}", ID: "get-room", Tag: "Rooms",
 		Summary: "Show a room", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.getRoom)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/rooms/{room}", ID: "edit-room", Tag: "Rooms",
@@ -54,7 +55,7 @@ func registerRooms(s *rest.Server) {
 		Doc:     "An active conference keeps its settings; only access codes and the end time apply at once. " + guessing,
 		Access:  auth.Manager,
 		Errors:  []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}},
-		drafts.Handler(drafts.New(s), EditRoom))
+		references.Warn(s, drafts.Handler(drafts.New(s), EditRoom)))
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/rooms/{room}", ID: "remove-room", Tag: "Rooms",
 		Summary: "Remove a room", Doc: "Its access codes are released at once; past conferences and xDRs are kept. End its conference first.",
 		Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRoom)

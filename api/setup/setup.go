@@ -75,6 +75,12 @@ func steps(have store.Inventory, web Web) []step {
 				"Agree on emergency calls with a carrier, and add a route for them.", "conclave routes add CARRIER --kind emergency"},
 		}})
 	}
+	if have.Anonymous != "" {
+		list = append(list, step{"caller-id", "Caller ID", true, []requirement{
+			{false, "caller-id", fmt.Sprintf("The outside calls of some users are anonymous, such as those of %q.", have.Anonymous),
+				"Many carriers refuse such calls. Give each user or its account a caller ID.", "conclave accounts edit ACCOUNT --calls-from NUMBER"},
+		}})
+	}
 	if without := have.Unlocated; have.SIPUser && have.EmergencyRoute {
 		list = append(list, step{"locations", "Locations of phones", true, []requirement{
 			{without.User == "", "location",
@@ -118,7 +124,7 @@ func Checklist(have store.Inventory, web Web) v1.Setup {
 // CheckOptional returns store.ErrInvalid unless a step can be skipped.
 func CheckOptional(id string) error {
 	var optional []string
-	for _, s := range steps(store.Inventory{SIPUser: true, EmergencyRoute: true, Unprotected: true}, Web{}) {
+	for _, s := range steps(store.Inventory{SIPUser: true, EmergencyRoute: true, Unprotected: true, Anonymous: "any"}, Web{}) {
 		if s.optional {
 			optional = append(optional, s.id)
 		}

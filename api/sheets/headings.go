@@ -8,11 +8,14 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
 // newPlan finds the table whose headings match the kind best, and reads its rows.
-func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder, options UserOptions) (*plan, error) {
+func (k Kind) newPlan(
+	tables []spreadsheet.Table, days spreadsheet.DayOrder, options UserOptions, country telephone.Country,
+) (*plan, error) {
 	var best *plan
 	var table spreadsheet.Table
 	bestScore, head := 0, 0
@@ -30,7 +33,7 @@ func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder, opt
 		}
 		return nil, fmt.Errorf("no heading row with a column %s found. The columns are: %s", key, k.headings())
 	}
-	best.options, best.remarks = options, remarks{}
+	best.options, best.remarks, best.country = options, remarks{}, country
 	if err := best.checkOptions(); err != nil {
 		return nil, err
 	}
@@ -39,6 +42,9 @@ func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder, opt
 	}
 	best.warnings = spreadsheet.OtherSheets(tables, table.Sheet)
 	best.add(table, head, days)
+	if len(best.steps) > maxRows {
+		return nil, fmt.Errorf("the file has more than %d numbers with its blocks; import it in parts", maxRows)
+	}
 	return best, nil
 }
 
@@ -138,7 +144,9 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 			continue
 		}
 		p.options.complete(&l)
-		p.steps = append(p.steps, &step{Row: l, invalid: cmp.Or(t.CheckWidth(head, row), err, p.checkUnique(l, seen))})
+		for _, l := range p.expand(l) {
+			p.steps = append(p.steps, &step{Row: l, invalid: cmp.Or(t.CheckWidth(head, row), err, p.checkUnique(l, seen))})
+		}
 	}
 	p.warnings = append(p.warnings, spreadsheet.UnreadRows(unread)...)
 }

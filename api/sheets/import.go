@@ -21,17 +21,21 @@ type Target interface {
 	Namer
 	// Draft runs do, possibly several times, and saves the changes of the last run if that returns nil: see store.Draft.
 	Draft(ctx context.Context, do func(context.Context, Draft) error) error
+	// Warnings returns those about each of the views that a Draft has returned. Some views may be nil.
+	Warnings(ctx context.Context, views []any) [][]string
 }
 
 // Draft runs the API's operations for one kind of object, without saving their changes yet.
 type Draft interface {
 	// Find returns the API's view of the object that a row describes, or nil if it does not exist.
 	Find(ctx context.Context, row Row) (view any, err error)
-	// Create and Update take the JSON body of a request, which has been validated.
-	Create(ctx context.Context, key Key, body []byte) error
-	Update(ctx context.Context, key Key, body []byte) error
+	// Create and Update take the JSON body of a request, which has been validated. They return the API's view of the result.
+	Create(ctx context.Context, key Key, body []byte) (view any, err error)
+	Update(ctx context.Context, key Key, body []byte) (view any, err error)
 	// TariffCurrency returns the currency of a tariff. Only imports of accounts call it.
 	TariffCurrency(ctx context.Context, idOrName string) (string, error)
+	// OwnsNumber reports whether an access number is that of an account's customer. Only imports of SIP users call it.
+	OwnsNumber(ctx context.Context, account, number string) (bool, error)
 }
 
 // Key identifies an object as the URL of a request would.
@@ -57,11 +61,10 @@ type Importer struct {
 // Import applies all rows of a file that Parser has read, or none. A dry run saves nothing, and reports rejected rows
 // instead of returning an error for them.
 func (im Importer) Import(ctx context.Context, tables []spreadsheet.Table, days spreadsheet.DayOrder, dryRun bool) (v1.Import, error) {
-	p, err := im.Kind.newPlan(tables, days, im.Users)
+	p, err := im.Kind.newPlan(tables, days, im.Users, im.Country)
 	if err != nil {
 		return v1.Import{}, problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}
-	p.country = im.Country
 	if err := im.compare(ctx, p); err != nil {
 		return v1.Import{}, err
 	}
@@ -71,6 +74,7 @@ func (im Importer) Import(ctx context.Context, tables []spreadsheet.Table, days 
 	if p.rejected() > 0 && !dryRun {
 		return v1.Import{}, im.failure(p)
 	}
+	im.addWarnings(ctx, p)
 	return im.report(p, dryRun), nil
 }
 
@@ -142,7 +146,7 @@ func (im Importer) releases(p *plan) (list []request) {
 			continue
 		}
 		if old, _ := objectOf(step.stored)[field].(string); taken[old] {
-			list = append(list, newRequest(Draft.Update, im.Update, step.key, object{field: ""}))
+			list = append(list, step.request(Draft.Update, im.Update, step.key, object{field: ""}))
 		}
 	}
 	return list
@@ -151,19 +155,22 @@ func (im Importer) releases(p *plan) (list []request) {
 // request is an operation with its arguments. It may run more than once.
 type request func(context.Context, Draft) error
 
-// newRequest validates a body once. The request for an invalid body returns the validation error.
-func newRequest(operation func(Draft, context.Context, Key, []byte) error, schema Schema, key Key, body object) request {
+// request validates a body once. The request for an invalid body returns the validation error.
+func (s *step) request(operation func(Draft, context.Context, Key, []byte) (any, error), schema Schema, key Key, body object) request {
 	text, err := schema.encode(body)
 	if err != nil {
 		return func(context.Context, Draft) error { return err }
 	}
-	return func(ctx context.Context, d Draft) error { return operation(d, ctx, key, text) }
+	return func(ctx context.Context, d Draft) (err error) {
+		s.result, err = operation(d, ctx, key, text)
+		return err
+	}
 }
 
 // requests returns the requests that apply a row. Fields that Create does not take are set by an Update that follows it.
 func (im Importer) requests(step *step) ([]request, error) {
 	if step.exists() {
-		return []request{newRequest(Draft.Update, im.Update, step.key, step.body)}, nil
+		return []request{step.request(Draft.Update, im.Update, step.key, step.body)}, nil
 	}
 	if heading := im.missingColumn(step); heading != "" {
 		return nil, problem.New(http.StatusUnprocessableEntity, "the %s is missing, which a new %s needs", heading, im.Kind.singular)
@@ -176,9 +183,9 @@ func (im Importer) requests(step *step) ([]request, error) {
 			update[name] = v
 		}
 	}
-	list := []request{newRequest(Draft.Create, im.Create, Key{ID: step.Name()}, create)}
+	list := []request{step.request(Draft.Create, im.Create, Key{ID: step.Name()}, create)}
 	if len(update) > 0 {
-		list = append(list, newRequest(Draft.Update, im.Update, Key{ID: step.Name(), Realm: step.Cell("realm")}, update))
+		list = append(list, step.request(Draft.Update, im.Update, Key{ID: step.Name(), Realm: step.Cell("realm")}, update))
 	}
 	return list, nil
 }

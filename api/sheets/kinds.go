@@ -79,7 +79,8 @@ var Accounts = Kind{Name: "accounts", singular: "account", adjust: adjustAccount
 var Rooms = Kind{Name: "rooms", singular: "room", columns: columnsOf(fields.Rooms)}
 
 // Numbers is the spreadsheet of access numbers.
-var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forwarding"}, columns: columnsOf(fields.Numbers)}
+var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forwarding"}, adjust: adjustNumber,
+	columns: columnsOf(fields.Numbers)}
 
 // SIPUsers is the spreadsheet of SIP users.
 var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", layouts: userLayouts, adjust: adjustUser,

@@ -24,9 +24,10 @@ type layout struct {
 
 var userLayouts = []layout{
 	{"FreePBX", "extension", []string{"secret", "tech"},
-		[]string{"name", "secret", "namedpickupgroup", "voicemail", "voicemailenable", "voicemailemail"}, fromFreePBX},
+		[]string{"name", "secret", "namedpickupgroup", "voicemail", "voicemailenable", "voicemailemail", "outboundcid"}, fromFreePBX},
 	{"3CX", "number", []string{"firstname", "authid"},
-		[]string{"firstname", "lastname", "emailaddress", "authpassword", "enablevoicemail", "vmenable", "disableexternalcalls", "disabled"},
+		[]string{"firstname", "lastname", "emailaddress", "authpassword", "enablevoicemail", "vmenable", "disableexternalcalls", "disabled",
+			"outboundcallerid"},
 		from3CX},
 }
 
@@ -34,6 +35,7 @@ var userLayouts = []layout{
 func fromFreePBX(cell func(string) string) (map[string]string, error) {
 	cells := map[string]string{
 		"name": cell("name"), "password": cell("secret"), "pickup group": cell("namedpickupgroup"), "e-mail": cell("voicemailemail"),
+		"number": numberIn(cell("outboundcid")),
 	}
 	enabled := cell("voicemailenable")
 	if context := strings.ToLower(cell("voicemail")); context == "novm" || context == "disabled" {
@@ -44,10 +46,16 @@ func fromFreePBX(cell func(string) string) (map[string]string, error) {
 	return cells, putFlag(cells, "voice mail", enabled, "on", "off")
 }
 
+// numberIn returns the number of a caller ID such as "Acme" <5550100>.
+func numberIn(callerID string) string {
+	return strings.Trim(callerID[strings.LastIndex(callerID, "<")+1:], "> ")
+}
+
 // from3CX reads a row of the versions 15 to 20. The last has no passwords.
 func from3CX(cell func(string) string) (map[string]string, error) {
 	cells := map[string]string{
 		"name": strings.TrimSpace(cell("firstname") + " " + cell("lastname")), "password": cell("authpassword"), "e-mail": cell("emailaddress"),
+		"number": cell("outboundcallerid"),
 	}
 	disabled, err := spreadsheet.Flag(cell("disabled"))
 	if err != nil {

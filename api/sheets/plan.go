@@ -37,10 +37,13 @@ type step struct {
 	invalid error // why the row is rejected before any request runs
 	failed  error // why one of its requests failed
 	stored  any   // the API's view of the object; nil if the row creates it
+	result  any   // the API's view after the row's requests; nil if there are none
 	key     Key   // of the stored object
 	body    object
 	fields  []v1.FieldChange
-	verify  request // runs after the row's requests; may be nil
+	// strangeNumber is set if another system's row has a caller ID that is not a number of the customer.
+	strangeNumber bool
+	verify        request // runs after the row's requests; may be nil
 }
 
 func (s *step) exists() bool { return s.stored != nil }
@@ -60,6 +63,9 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 			stored, err := d.Find(ctx, step.Row)
 			if id := step.Cell("id"); err == nil && stored == nil && id != "" {
 				err = problem.New(http.StatusNotFound, "no %s has the id %s; to create one, omit the id", p.kind.singular, id)
+			}
+			if err == nil {
+				err = p.checkCallerID(ctx, d, step)
 			}
 			step.stored = stored
 			step.invalid, err = im.classify(err)
@@ -81,6 +87,7 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 		return err
 	}
 	for i, step := range steps {
+		p.dropStrangeNumber(step)
 		p.prepare(step, views[i])
 	}
 	return nil

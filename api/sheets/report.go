@@ -2,8 +2,10 @@ package sheets
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -46,12 +48,44 @@ func (im Importer) reason(s *step) string {
 	return err.Error()
 }
 
+// addWarnings notes the rows whose objects refer to something that does not exist.
+func (im Importer) addWarnings(ctx context.Context, p *plan) {
+	views := make([]any, len(p.steps))
+	for i, step := range p.steps {
+		views[i] = step.result
+	}
+	for i, warnings := range im.Target.Warnings(ctx, views) {
+		for _, warning := range warnings {
+			p.remarks.add(warning, p.steps[i].number)
+		}
+	}
+}
+
+// asStored returns a row's changes with the values that its requests have made of the cells. References keep their names, and a code
+// stays "random", because the import draws another than its dry run.
+func (p *plan) asStored(s *step) []v1.FieldChange {
+	if s.result == nil {
+		return s.fields
+	}
+	view := objectOf(s.result)
+	for _, c := range p.kind.columns {
+		i := slices.IndexFunc(s.fields, func(f v1.FieldChange) bool { return f.Name == c.heading })
+		if i < 0 || c.form == referenceCell || c.form == secretCell || c.form == codeCell && s.fields[i].New == "random" {
+			continue
+		}
+		if stored := view.at(c.view); stored != nil {
+			s.fields[i].New = c.form.format(stored)
+		}
+	}
+	return s.fields
+}
+
 // report lists the outcome of each row.
 func (im Importer) report(p *plan, dryRun bool) v1.Import {
 	r := v1.Import{DryRun: dryRun, Ignored: append([]string{}, p.ignored...), Warnings: append(p.remarks.warnings(), p.warnings...),
 		Lines: make([]v1.ImportLine, len(p.steps))}
 	for i, step := range p.steps {
-		l := v1.ImportLine{Line: step.number, Name: cmp.Or(step.Name(), step.IDOrName()), Fields: step.fields}
+		l := v1.ImportLine{Line: step.number, Name: cmp.Or(step.Name(), step.IDOrName()), Fields: p.asStored(step)}
 		switch {
 		case step.rejection() != nil:
 			l.Outcome, l.Why, l.Fields = v1.LineRefused, im.reason(step), nil

@@ -16,6 +16,8 @@ type Row struct {
 	source      spreadsheet.Row
 	// impliedAccount is set if its account is that of the UserOptions.
 	impliedAccount bool
+	// firstOfBlock is set if the row is one number of a block.
+	firstOfBlock string
 }
 
 // Cell returns the text under one of the kind's headings. It is empty if the file lacks the column.

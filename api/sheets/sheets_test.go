@@ -53,15 +53,19 @@ func (r *recorder) Find(_ context.Context, row Row) (any, error) {
 	return nil, nil
 }
 
-func (r *recorder) Create(_ context.Context, key Key, body []byte) error {
+func (r *recorder) Create(_ context.Context, key Key, body []byte) (any, error) {
 	r.pending = append(r.pending, fmt.Sprintf("create %s %s", key.ID, body))
-	return nil
+	return nil, nil
 }
 
-func (r *recorder) Update(_ context.Context, key Key, body []byte) error {
+func (r *recorder) Update(_ context.Context, key Key, body []byte) (any, error) {
 	r.pending = append(r.pending, fmt.Sprintf("update %s %s", key.ID, body))
-	return nil
+	return nil, nil
 }
+
+func (r *recorder) Warnings(context.Context, []any) [][]string { return nil }
+
+func (r *recorder) OwnsNumber(context.Context, string, string) (bool, error) { return false, nil }
 
 func (r *recorder) TariffCurrency(context.Context, string) (string, error) { return "USD", nil }
 

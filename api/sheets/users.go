@@ -2,6 +2,7 @@ package sheets
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
@@ -71,6 +72,24 @@ func (p *plan) foreignCells(row spreadsheet.Row) (map[string]string, error) {
 	return cells, err
 }
 
+// checkCallerID looks up the number in another system's row. That system may have presented any, but a SIP user cannot.
+func (p *plan) checkCallerID(ctx context.Context, d Draft, s *step) error {
+	if p.foreign == nil || s.Cell("number") == "" {
+		return nil
+	}
+	owned, err := d.OwnsNumber(ctx, s.Cell("account"), s.Cell("number"))
+	s.strangeNumber = !owned
+	return err
+}
+
+func (p *plan) dropStrangeNumber(s *step) {
+	if s.strangeNumber {
+		delete(s.cells, "number")
+		p.remarks.add("caller IDs that are not access numbers of the customer are not read; add the numbers, and import the list again",
+			s.number)
+	}
+}
+
 // adjustUser keeps one customer's list from taking over the namesakes of another, and lets a foreign list do without passwords.
 func adjustUser(p *plan, s *step, _ object) error {
 	if _, moves := s.body["account"]; moves && s.exists() && s.impliedAccount {
@@ -86,7 +105,11 @@ func adjustUser(p *plan, s *step, _ object) error {
 // remarks are warnings with the numbers of their lines.
 type remarks map[string][]string
 
-func (r remarks) add(text string, line int) { r[text] = append(r[text], strconv.Itoa(line)) }
+func (r remarks) add(text string, line int) {
+	if lines := r[text]; len(lines) == 0 || lines[len(lines)-1] != strconv.Itoa(line) { // the numbers of a block share a line
+		r[text] = append(lines, strconv.Itoa(line))
+	}
+}
 
 func (r remarks) warnings() (all []string) {
 	const maxNamed = 20

@@ -3,6 +3,7 @@ package sipusers
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -27,12 +28,14 @@ type userSettings struct {
 	inviter    backend.Inviter
 	replica    backend.Copy
 	realm      string
+	database   *backend.Database
+	names      store.NameLister
 }
 
 func registerUserSettings(s *rest.Server) {
 	h := userSettings{
 		forwarding: usersettings.NewForwarding(s.OfficeState), speedDials: usersettings.NewSpeedDials(s.OfficeState),
-		inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
+		inviter: s.Inviter, replica: s.Copy, realm: s.Realm, database: s.Database, names: s.Store,
 	}
 	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/sip-users/{username}/forwarding", ID: "get-forwarding", Tag: "Office",
@@ -130,6 +133,9 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, whe
 		return "", err
 	}
 	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, User: u.Username, Forwarding: true})
+	if errors.Is(err, dialplan.ErrUnknown) {
+		err = fmt.Errorf("%w%s", err, h.colleagueHint(ctx, u, to))
+	}
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, refusalReason(ctx, err))
 	}
@@ -137,6 +143,18 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, whe
 		err = outbound.CheckMobile(target)
 	}
 	return target.Dialable(to), err
+}
+
+// colleagueHint is lookup.MemberHint for a user's customer. It is empty while the database is unavailable.
+func (h userSettings) colleagueHint(ctx context.Context, u store.SIPUser, typed string) string {
+	hint, _ := backend.Query(ctx, h.database, func(ctx context.Context) (string, error) {
+		account, err := h.replica.Account(ctx, store.Scope{}, u.AccountID)
+		if err != nil {
+			return "", err
+		}
+		return lookup.MemberHint(ctx, h.names, account.CustomerID, typed), nil
+	})
+	return hint
 }
 
 // refusalReason tells a SIP user nothing of its customer's account or of the operator's routes.

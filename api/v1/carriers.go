@@ -24,6 +24,8 @@ type Carrier struct {
 
 	SIP   CarrierSIP   `json:"sip,omitzero" required:"false" doc:"Absent if all these settings have their defaults"`
 	State CarrierState `json:"state"`
+
+	Warnings []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
 
 // CarrierSIP adapts requests to what a carrier expects.
@@ -138,6 +140,7 @@ type Destination struct {
 	Target      string   `json:"target,omitempty" doc:"The number, user or room that is called"`
 	Allowed     bool     `json:"allowed"`
 	Explanation string   `json:"explanation" doc:"Where the call goes, or why it is refused"`
+	CallerID    string   `json:"callerId,omitempty" doc:"The number that a carrier or another customer is shown, or anonymous"`
 	Carriers    []string `json:"carriers" doc:"In the order in which they would be tried"`
 }
 

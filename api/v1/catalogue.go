@@ -24,6 +24,9 @@ type AccessNumber struct {
 	ApplicationName string `json:"applicationName,omitempty"`
 	GroupID         string `json:"groupId,omitempty" doc:"The ring group or queue that forwarding.contact addresses. Only with GET"`
 	GroupName       string `json:"groupName,omitempty"`
+
+	LastNumber string   `json:"lastNumber,omitempty" doc:"Only when a block is saved: its last number. The other fields describe the first"`
+	Warnings   []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
 
 // Forwarding is where the calls to an account's number go.

@@ -11,6 +11,8 @@ type Office struct {
 	Codes        []FeatureCode     `json:"codes" doc:"All features, including those that are turned off"`
 	SpeedDials   map[string]string `json:"speedDials" doc:"The destinations that all users share, by their digits"`
 	Intercom     bool              `json:"intercom" doc:"Users may ask a colleague's phone to answer by itself"`
+
+	Warnings []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
 
 // FeatureCode is the code that a phone dials for a feature.

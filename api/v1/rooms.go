@@ -37,6 +37,8 @@ type Room struct {
 	Version          int64             `json:"version" doc:"Increases with every change; an edit gives the version that it read"`
 	CreatedAt        time.Time         `json:"createdAt"`
 	UpdatedAt        time.Time         `json:"updatedAt"`
+
+	Warnings []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
 
 // RoomRecording has a room's recording settings.

@@ -8,7 +8,7 @@ type Setup struct {
 
 // SetupStep is one thing that a new installation needs. Its state is computed for each request.
 type SetupStep struct {
-	ID       string `json:"id" enum:"trunk,call-rule,number,tariff,customer,room,test-call,browsers,phones,emergency,locations,callback-numbers,protection"`
+	ID       string `json:"id" enum:"trunk,call-rule,number,tariff,customer,room,test-call,browsers,phones,caller-id,emergency,locations,callback-numbers,protection"`
 	Title    string `json:"title" example:"Trunk"`
 	State    string `json:"state" enum:"open,done,skipped"`
 	Optional bool   `json:"optional" doc:"The step can be skipped"`
@@ -29,4 +29,12 @@ const (
 type SetupEdit struct {
 	Step    string `json:"step" maxLength:"32" example:"trunk" doc:"Id of an optional step"`
 	Skipped bool   `json:"skipped"`
+}
+
+// Warning is a setting that refers to something that does not exist.
+type Warning struct {
+	Kind     string `json:"kind" example:"number" doc:"The kind of object that has the setting"`
+	Name     string `json:"name" example:"4989123456" doc:"The name of that object"`
+	Customer string `json:"customer,omitempty" doc:"The name of its customer"`
+	Problem  string `json:"problem" doc:"What is missing, and the fix"`
 }

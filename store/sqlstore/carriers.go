@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -80,6 +81,10 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		if err != nil {
 			return err
 		}
+		oldName, err := rows(ctx, q, scanValue[string], "SELECT name FROM carrier WHERE id = $1", c.ID)
+		if err != nil {
+			return err
+		}
 		if err := auditChange(ctx, q, old, c); err != nil {
 			return err
 		}
@@ -87,8 +92,42 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 			return s.taken(err, "the name")
 		}
 		changed(q, carriers, c.ID)
-		return nil
+		if len(oldName) == 0 || oldName[0] == c.Name {
+			return nil
+		}
+		return followCarrier(ctx, q, oldName[0], c.Name)
 	})
+}
+
+// followCarrier gives the applications that may choose a carrier its new name.
+func followCarrier(ctx context.Context, q tx, oldName, name string) error {
+	choosing, err := rows(ctx, q, scanApplication, "SELECT "+applicationColumns+" FROM application WHERE carriers <> '' ORDER BY id")
+	if err != nil {
+		return err
+	}
+	for _, old := range choosing {
+		p := old
+		p.Carriers = slices.Clone(old.Carriers)
+		for i, carrier := range p.Carriers {
+			if strings.EqualFold(carrier, oldName) {
+				p.Carriers[i] = name
+			}
+		}
+		if slices.Equal(p.Carriers, old.Carriers) {
+			continue
+		}
+		if err := p.Validate(); err != nil {
+			return fmt.Errorf("application %q: %w", p.Name, err)
+		}
+		q.watch(ctx, applications, "id", p.ID)
+		if _, err := q.ExecContext(ctx, "UPDATE application SET carriers = $1 WHERE id = $2", strings.Join(p.Carriers, ","), p.ID); err != nil {
+			return err
+		}
+		if err := auditAndNote(ctx, q, old, p, applications, p.ID); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (s *Store) ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error) {

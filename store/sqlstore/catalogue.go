@@ -119,7 +119,7 @@ func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) er
 }
 
 func (s *Store) DeleteAccessNumber(ctx context.Context, id store.AccessNumberID) error {
-	return s.draftOne(ctx, "remove access number", func(d *draft) error { return d.deleteAccessNumber(ctx, id) })
+	return s.draftOne(ctx, "remove access number", func(d *draft) error { return d.DeleteAccessNumber(ctx, id) })
 }
 
 // Numbers that a customer ($1) may use: its own, unowned ones, and those that lead to its rooms. A number that leads to another customer's

@@ -43,6 +43,7 @@ type draft struct {
 }
 
 type unchanged interface {
+	store.NameLister
 	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (store.Product, error)
 	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
@@ -61,6 +62,7 @@ type pass struct {
 	referred map[entity][]string
 	// namedRooms are the results of RoomsNamed, by scope and name.
 	namedRooms map[key][]store.Room
+	nameLists  int // calls of NamesOf
 }
 
 // auditedChange becomes an entry of the audit trail when the draft is saved.
@@ -162,7 +164,7 @@ func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, e
 		if d.size > maxDraft {
 			return nil, errDraftSize
 		}
-		if len(d.memo.missed) == 0 && !slices.ContainsFunc(d.tables, anyTable.incomplete) {
+		if d.complete() {
 			return refused, nil
 		}
 		if err := d.load(ctx); err != nil {
@@ -170,6 +172,11 @@ func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, e
 		}
 	}
 	return nil, fmt.Errorf("still missing rows after %d passes", maxPasses)
+}
+
+// complete reports whether the pass has had all the rows that it has asked for so far.
+func (d *draft) complete() bool {
+	return len(d.memo.missed) == 0 && !slices.ContainsFunc(d.tables, anyTable.incomplete)
 }
 
 // load reads what the last pass has missed.

@@ -94,8 +94,7 @@ func (p *numberDraft) UpdateAccessNumber(ctx context.Context, n store.AccessNumb
 	return nil
 }
 
-// deleteAccessNumber is not part of store.Draft: only the Store uses it.
-func (p *numberDraft) deleteAccessNumber(ctx context.Context, id store.AccessNumberID) error {
+func (p *numberDraft) DeleteAccessNumber(ctx context.Context, id store.AccessNumberID) error {
 	old, found := p.numbers.get(keyOf(id))
 	err := store.ErrNotFound
 	if found {

@@ -23,6 +23,17 @@ func (s *Store) Office(ctx context.Context, c store.CustomerID) (store.Office, e
 	return find(ctx, s, "office of customer "+string(c), scanOffice, officeQuery, c)
 }
 
+func (s *Store) ListOffices(ctx context.Context, sc store.Scope, p store.Page) ([]store.Office, error) {
+	limit, err := p.Size()
+	if err != nil {
+		return nil, fmt.Errorf("list offices: %w", err)
+	}
+	var w where
+	w.and("customer_id > ?", p.After).scope(sc, "customer_id")
+	query := fmt.Sprintf("SELECT %s FROM office%s ORDER BY customer_id LIMIT %d", officeColumns, w.text(), limit)
+	return all(ctx, s, "list offices", scanOffice, query, w.args...)
+}
+
 func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*store.Office) error) (store.Office, error) {
 	return s.editOffice(ctx, c, func(_ tx, o *store.Office) error { return edit(o) })
 }

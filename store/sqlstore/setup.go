@@ -28,6 +28,10 @@ const withoutNumberQuery = `SELECT COALESCE(MIN(c.name), '') FROM customer AS c 
 	AND EXISTS (SELECT 1 FROM sip_user JOIN account ON account.id = sip_user.account_id WHERE account.customer_id = c.id)
 	AND NOT EXISTS (SELECT 1 FROM access_number AS n WHERE n.customer_id = c.id AND LENGTH(n.number) > $1)`
 
+// anonymousQuery finds Inventory.Anonymous.
+const anonymousQuery = `SELECT COALESCE(MIN(u.username), '') FROM sip_user AS u JOIN account AS a ON a.id = u.account_id
+	WHERE u.calls_out = 1 AND u.number = '' AND a.calls_from = ''`
+
 func scanInventory(r scanner) (i store.Inventory, err error) {
 	err = r.Scan(&i.Carrier, &i.Route, &i.EmergencyRoute, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room,
 		&i.ConferencingRate, &i.SIPUser, &i.Call)
@@ -47,6 +51,11 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 		return i, err
 	}
 	i.Unprotected = periods.Protection == store.NoProtection
+	if i.Route && i.SIPUser {
+		if i.Anonymous, err = find(ctx, s, "look for users without a caller ID", scanValue[string], anonymousQuery); err != nil {
+			return i, err
+		}
+	}
 	if i.EmergencyRoute {
 		i.Unlocated.Customer, i.Unlocated.User, err = findUnlocated(ctx, s)
 		if err != nil {

@@ -143,6 +143,7 @@ export async function editObject(title, fields, object, save, verb = 'Save') {
       throw error;
     }
   });
+  for (const warning of /** @type {{warnings?: string[]} | undefined} */ (saved)?.warnings ?? []) toast(`Warning: ${warning}.`, true);
   return saved;
 }
 

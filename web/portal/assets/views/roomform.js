@@ -109,7 +109,8 @@ async function keep(form, room, old, described) {
   } else {
     kept = await post('/rooms', { account: form.elements.account?.value, ...wanted, homeSite: wanted.homeSite || undefined });
   }
-  toast(old ? `Saved ${kept.name}.` : `${kept.name} is ready.`);
+  const warnings = (kept.warnings ?? []).map(warning => ` Warning: ${warning}.`).join('');
+  toast((old ? `Saved ${kept.name}.` : `${kept.name} is ready.`) + warnings);
   location.hash = path('rooms', kept.id);
   return false;
 }

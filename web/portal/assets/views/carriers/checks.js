@@ -67,6 +67,7 @@ export async function explainDestination() {
   if (!answer) return;
   await dialog(`A call to ${answer.destination}`, [
     h('p', null, answer.allowed ? word('Allowed: ', 'good') : word('Refused: ', 'bad'), answer.explanation),
+    answer.callerId && h('p', null, `Caller ID: ${answer.callerId}`),
     answer.ways.length > 0 && table('The carriers, in the order in which they are tried.', wayColumns, answer.ways),
   ], 'Close');
 }

@@ -1,6 +1,7 @@
 // The first-run checklist: a page of its own, and the top of the cluster's overview while a step is open.
 
 import { edit, get, path } from '../../api.js';
+import { dialog } from '../../dialogs.js';
 import { button, h } from '../../dom.js';
 import { icon } from '../../icons.js';
 import { head, link } from '../../parts.js';
@@ -36,6 +37,7 @@ const forms = {
   'emergency-route': ['/carriers', 'Add an emergency route'],
   location: ['/customers', 'Open the customers'],
   'callback-number': ['/numbers/new', 'Add a number'],
+  'caller-id': ['/accounts', 'Open the accounts'],
   'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],
@@ -48,7 +50,17 @@ export const every = 5000;
 export const load = () => get('/setup');
 
 /** @param {Setup} setup */
-export const draw = setup => [head('Cluster'), tabs('setup'), checklist(setup)];
+export const draw = setup => [head('Cluster'), tabs('setup'), checklist(setup),
+  h('p', null, button('Check references', showWarnings))];
+
+/** showWarnings runs only on request, because the node reads the whole configuration for it. */
+async function showWarnings() {
+  /** @type {{items: {kind: string, name: string, customer?: string, problem: string}[]}} */
+  const { items } = await get('/setup/warnings');
+  const lines = items.map(w =>
+    h('p', null, h('strong', null, `${w.kind} ${w.name}`), w.customer && ` of ${w.customer}`, `: ${w.problem}.`));
+  await dialog('References', lines.length > 0 ? lines : h('p', null, 'Everything that the settings refer to exists.'), 'Close');
+}
 
 /** @param {Setup} setup */
 export function checklist({ complete, steps }) {

@@ -26,7 +26,7 @@ function show(title, old, save, verb) {
     filters.customer = await customerID(target.value.trim()).catch(() => ''); // saving reports an unknown name
   };
   const fields = [
-    inputs.one('number'),
+    inputs.one('number', old.id ? {} : { says: 'With the country code, such as +49 89 123456, or a block such as +49 89 55502 00-99.' }),
     customerPicker({ says: 'Empty: all customers share the number, unless its destination belongs to one.', onchange }),
     inputs.one('language'),
     variants('Leads to', 'leadsTo', kinds),
@@ -43,7 +43,7 @@ function show(title, old, save, verb) {
 export async function addNumber(customer) {
   const added = await show('New number', { customerId: customer?.id, customerName: customer?.name },
     ({ application, ...body }) => post('/numbers', filled({ ...body, callback: application === 'callback' })), 'Add');
-  if (added) toast(`Added ${telephone(added.number)}.`);
+  if (added) toast(`Added ${telephone(added.number)}${added.lastNumber ? ` to ${telephone(added.lastNumber)}` : ''}.`);
 }
 
 /** @param {Values} n */
