@@ -84,7 +84,7 @@ func (c Country) spanOf(text string) (span, spanForm) {
 	switch {
 	case whole && low == first.dialled, aligned && hundreds, whole && aligned && tens:
 		return s, isBlock
-	case whole && (aligned && low < high || hundreds):
+	case whole && (aligned && low < high || hundreds), tens && len(high) > 1 && len(first.Key()) > wholeDigits:
 		return s, maybeBlock
 	}
 	return s, noBlock

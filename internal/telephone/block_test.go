@@ -43,6 +43,7 @@ func TestOneNumberOrABlock(t *testing.T) {
 
 		"+49 89 55502 10-25":         "or a block as +49 89 55502 10..25",
 		"+49 89 5550200-99":          "may be one number or a block",
+		"+49 89 8880400-09":          "may be one number or a block",
 		"+49 89 5550401 / 02":        "more than one number",
 		"49895550401 49895550402":    "more than one number",
 		"+49895550401; +49895550402": "more than one number",
