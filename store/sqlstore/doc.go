@@ -21,7 +21,7 @@
 //  2. Add the column to the type in package store, and here to its list of fields, or else to its columns and its scan function.
 //  3. If call setup reads a new table, add it to parts in copy.go, so that it is in the nodes' replicas. Add every new
 //     table to a list in regions.go, unless it belongs in the primary region.
-//  4. If operators change a new table, add it to revisedTables, so that its changes survive a failover.
+//  4. If operators change a new table, add it to revisedTables, so that its changes survive a failover, and to stagedRows.
 //  5. If a new text column can name a person, add it to personal_tables.go, and otherwise to the list in its test.
 //  6. Test it in package storetest, which runs on every database.
 //
@@ -41,6 +41,8 @@
 //
 // A transaction that changes the configuration makes a revision of its rows (capture.go), which the journal retains, and
 // replays if the database loses it (redo.go).
+//
+// A [Stage] is a copy in memory on which changes of any kind are tried, and then committed together as one revision.
 //
 // Expired rows are pruned in batches (sweeps.go, swept_tables.go), and late records of pruned rows are dropped (pruned.go).
 //

@@ -129,14 +129,6 @@ func (d *draft) plan() (*pipeline, error) {
 	d.references.links.write(p)
 	d.references.links.remove(p)
 	// Last, because on CockroachDB this lock against a removal ([kind.remove]) also blocks an account's calls.
-	for _, e := range []entity{customers, tariffs, accounts} {
-		for part := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(d.referred[e]))), p.parameters) {
-			condition, args := among("id", part)
-			if p.remote {
-				p.exec("SELECT 1 FROM "+string(e)+" WHERE "+condition+" ORDER BY id"+forKeyShare, args...)
-			}
-			p.require("NOT EXISTS (SELECT 1 FROM "+string(e)+" WHERE "+condition+" AND removed_at > 0)", args...)
-		}
-	}
+	requireUnremoved(p, d.referred)
 	return p, nil
 }

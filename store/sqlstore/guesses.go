@@ -24,23 +24,30 @@ func (s *Store) ChooseCodes(ctx context.Context, sc store.Scope, r store.Room, a
 		return nil
 	}
 	var refused error
+	var guesses []guess
 	err := s.transact(ctx, fmt.Sprintf("choose codes for room %q", r.Name), func(q tx) (err error) {
 		d := newDraft(s.within(q))
 		refused, err = d.evaluate(ctx, func(d *draft) error { return d.ChooseCodes(ctx, sc, r, at) })
-		if err != nil || len(d.guesses) == 0 {
+		guesses = d.guesses
+		if err != nil || len(guesses) == 0 {
 			return err
 		}
-		p := s.newPipeline()
-		p.exec("DELETE FROM code_guess WHERE customer_id = $1 AND at <= $2", guesser(sc, r), micros(at.Add(-store.GuessTime)))
-		// To ask for the same code again teaches nothing, and does not count.
-		p.insert("code_guess", "customer_id, code_space, code, at", "ON CONFLICT (customer_id, code_space, code) DO NOTHING",
-			[][]any{{guesser(sc, r), r.CodeSpace, d.guesses[0].code, micros(at)}})
-		return q.run(ctx, p)
+		return q.run(ctx, guesses[0].count(s.newPipeline()))
 	})
-	if err != nil {
-		return err
+	if err == nil && len(guesses) > 0 && s.origin != nil { // a guess counts whether or not its stage is committed
+		err = s.origin.transact(ctx, "count a guess", func(q tx) error { return q.run(ctx, guesses[0].count(s.origin.newPipeline())) })
 	}
-	return refused
+	return cmp.Or(err, refused)
+}
+
+// count adds the statements that record a guess to a pipeline.
+func (g guess) count(p *pipeline) *pipeline {
+	customer := guesser(g.scope, g.room)
+	p.exec("DELETE FROM code_guess WHERE customer_id = $1 AND at <= $2", customer, micros(g.at.Add(-store.GuessTime)))
+	// To ask for the same code again teaches nothing, and does not count.
+	p.insert("code_guess", "customer_id, code_space, code, at", "ON CONFLICT (customer_id, code_space, code) DO NOTHING",
+		[][]any{{customer, g.room.CodeSpace, g.code, micros(g.at)}})
+	return p
 }
 
 // guesser is the customer whose guesses a choice of codes counts to. For a reseller it is the room's.

@@ -10,8 +10,10 @@ import (
 // time, and parsing one takes longer than running it. Closing the pool closes them.
 type lookups struct {
 	*sql.DB
-	mu       sync.Mutex
-	prepared map[string]*sql.Stmt
+	// exclusive is set for a Stage. It has one user, who repeats the queries of several rows too.
+	exclusive bool
+	mu        sync.Mutex
+	prepared  map[string]*sql.Stmt
 }
 
 // mostPrepared bounds how many statements are remembered.
@@ -30,6 +32,15 @@ func (l *lookups) QueryRowContext(ctx context.Context, query string, args ...any
 		return s.QueryRowContext(ctx, args...)
 	}
 	return l.DB.QueryRowContext(ctx, query, args...)
+}
+
+func (l *lookups) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	if l.exclusive {
+		if s := l.statement(ctx, query); s != nil {
+			return s.QueryContext(ctx, args...)
+		}
+	}
+	return l.DB.QueryContext(ctx, query, args...)
 }
 
 // statement is nil for one that is not remembered.

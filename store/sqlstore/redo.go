@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/revision"
@@ -126,7 +127,7 @@ func (r *redo) apply(ctx context.Context, q tx) error {
 		return err
 	}
 	fields, conflicts := r.merge(later)
-	r.write(q)
+	writeTables(q, r.tables, r.header.At)
 	removeTranscriptsAgain(q.later, r.transcripts)
 	switch {
 	case len(conflicts) == 0:
@@ -152,21 +153,10 @@ func laterWins(conflicts []string) string {
 
 // read locks the revision's rows, and returns the fields that later revisions have changed, by the addresses of their rows.
 func (r *redo) read(ctx context.Context, q tx) (map[string]revision.Later, error) {
-	p, lock := r.s.newPipeline(), ""
-	if p.remote {
-		lock = " FOR NO KEY UPDATE"
-	}
+	p := r.s.newPipeline()
+	stopPruning(p, r.tables)
 	for _, t := range r.tables {
-		var keys [][]any
-		for _, c := range t.changes {
-			keys = append(keys, t.keyOf(c.Row()))
-		}
-		t.current = map[string]revision.Row{}
-		columns := t.keyColumns
-		if t.entity == rates && len(keys) > maxFieldRows { // a price list, as in watchRateList
-			columns, keys = columns[:1], [][]any{keys[0][:1]}
-		}
-		t.read(p, columns, keys, lock, t.current)
+		t.lock(p, t.changes)
 	}
 	later := map[string]revision.Later{}
 	p.query(func(row scanner) error {
@@ -217,15 +207,15 @@ func (r *redo) merge(later map[string]revision.Later) (fields rowFields, conflic
 	return fields, conflicts
 }
 
-// write deletes early where it can, which frees unique values.
-func (r *redo) write(q tx) {
-	for _, t := range slices.Backward(r.tables) {
+// writeTables adds the planned writes to a transaction. It deletes early where it can, which frees unique values.
+func writeTables(q tx, tables []*redoTable, at time.Time) {
+	for _, t := range slices.Backward(tables) {
 		if !t.referenced {
 			t.remove(q.later)
 		}
 	}
 	counts := countChanges{}
-	for _, t := range r.tables {
+	for _, t := range tables {
 		t.checkAccounts(q.later)
 		t.update(q.later)
 		t.insert(q.later)
@@ -234,12 +224,36 @@ func (r *redo) write(q tx) {
 			counts.note(t.shape, w)
 		}
 	}
-	counts.write(q.later, r.header.At)
-	for _, t := range slices.Backward(r.tables) {
+	counts.write(q.later, at)
+	for _, t := range slices.Backward(tables) {
 		if t.referenced {
 			t.remove(q.later)
 		}
 	}
+}
+
+// stopPruning keeps a sweep from going on under the periods and the holds that it has read, if some tables change those.
+func stopPruning(p *pipeline, tables []*redoTable) {
+	if slices.ContainsFunc(tables, func(t *redoTable) bool { return t.name == "retention" || t.name == holdTable }) {
+		p.exec(outdatePruning)
+	}
+}
+
+// lock adds the queries that lock the rows of some changes, and read them into current.
+func (t *redoTable) lock(p *pipeline, changes []revision.Change) {
+	columns, suffix := t.keyColumns, ""
+	if p.remote {
+		suffix = " FOR NO KEY UPDATE"
+	}
+	if t.entity == rates && len(changes) > maxFieldRows { // price lists are read by tariff, as in watchRateList
+		columns = columns[:1]
+	}
+	var keys [][]any
+	for _, c := range changes {
+		keys = append(keys, t.keyOf(c.Row())[:len(columns)])
+	}
+	t.current = map[string]revision.Row{}
+	t.read(p, columns, slices.CompactFunc(keys, slices.Equal), suffix, t.current)
 }
 
 func (t *redoTable) checkAccounts(p *pipeline) {

@@ -75,12 +75,11 @@ func (k kind[T]) read(ctx context.Context, q querier, id string, removed bool) (
 	return k.scan(queryRow(ctx, q, fmt.Sprintf("SELECT %s FROM %s WHERE id = $1 AND removed_at %s 0", k.columns, k.table, is), id))
 }
 
-// remove removes an unreferenced row. free checks for other obstacles, and idle is the same check as an optional condition on the row
-// ($1).
+// remove removes an unreferenced row. free checks for other obstacles.
 //
 // It runs at READ COMMITTED, because calls keep updating accounts. Changing the unique name waits for transactions that
 // have written a reference to the row, and blocks new ones. So the checks are repeated behind it.
-func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, fix string, free func(tx, T) error, idle string) error {
+func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, fix string, free func(tx, T) error) error {
 	return s.transactAt(ctx, readCommitted, "remove "+string(k.table), func(q tx) error {
 		q.watch(ctx, k.table, "id", id)
 		old, err := k.read(ctx, q, id, false)
@@ -100,12 +99,7 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 			p.expect("removed_id, was_called, at", [][]any{{id, k.name(old), micros(at)}}, "UPDATE "+string(k.table)+`
 				SET removed_at = v.at, removed_name = name, name = name || ' (removed, ' || id || ')'
 				FROM v WHERE id = v.removed_id AND name = v.was_called AND removed_at = 0`)
-			for _, u := range usesOf[k.table] {
-				p.require("NOT EXISTS (SELECT 1 FROM "+u.from+")", id)
-			}
-			if idle != "" {
-				p.require(idle, id)
-			}
+			requireUnused(p, k.table, id)
 		})
 	})
 }
@@ -188,7 +182,7 @@ func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name st
 }
 
 func (s *Store) DeleteCustomer(ctx context.Context, id store.CustomerID, at time.Time) error {
-	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", free[store.Customer], "")
+	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", free[store.Customer])
 }
 
 func (s *Store) RestoreCustomer(ctx context.Context, id store.CustomerID) (store.Customer, error) {
@@ -200,7 +194,7 @@ func (s *Store) RenameTariff(ctx context.Context, id store.TariffID, name string
 }
 
 func (s *Store) DeleteTariff(ctx context.Context, id store.TariffID, at time.Time) error {
-	return tariffKind.remove(ctx, s, string(id), at, "give those another tariff first", free[store.Tariff], "")
+	return tariffKind.remove(ctx, s, string(id), at, "give those another tariff first", free[store.Tariff])
 }
 
 func (s *Store) RestoreTariff(ctx context.Context, id store.TariffID) (store.Tariff, error) {
@@ -222,8 +216,7 @@ func (s *Store) DeleteAccount(ctx context.Context, id store.AccountID, at time.T
 			return fmt.Errorf("%s is %w: its balance is %s %s; refund or adjust that first", a.Name, store.ErrInUse, a.Balance, a.Currency)
 		}
 		return nil
-	}, `EXISTS (SELECT 1 FROM account WHERE id = $1 AND balance = 0 AND reserved = 0)
-		AND NOT EXISTS (SELECT 1 FROM participant WHERE account_id = $1 AND left_at = 0)`)
+	})
 }
 
 func (s *Store) RestoreAccount(ctx context.Context, id store.AccountID) (store.Account, error) {

@@ -49,11 +49,13 @@ func (r retention) ListPeriods(ctx context.Context, p store.Page) ([]store.Perio
 		AND (traces <> 0 OR histories <> 0 OR usage_records <> 0 OR voice_mail <> 0) ORDER BY customer_id LIMIT $2`, p.After, limit)
 }
 
+const outdatePruning = "UPDATE pruning SET term = term + 1"
+
 // edit changes periods or holds, and outdates the lease. The customer must exist unless it is empty.
 func (r retention) edit(ctx context.Context, what string, c store.CustomerID, change func(tx) error) error {
 	// The lease's row serializes edits. A serializable transaction from afar would keep losing to the batches, which write that row.
 	return r.s.transactAt(ctx, readCommitted, what, func(q tx) error {
-		if _, err := q.ExecContext(ctx, "UPDATE pruning SET term = term + 1"); err != nil {
+		if _, err := q.ExecContext(ctx, outdatePruning); err != nil {
 			return err
 		}
 		if c != "" {

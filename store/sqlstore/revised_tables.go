@@ -52,7 +52,7 @@ var revisedTables = []*revisedTable{
 	{name: "access_number", columns: numberColumns, label: "number", entity: accessNumbers, unique: "number", vacant: "id"},
 	{name: "sip_user", columns: userColumns, key: "realm, username", label: "username", entity: sipUsers, owner: "username", object: "id",
 		unique: "extension", vacant: "''"},
-	{name: "call_group", columns: groupColumns, label: "name", entity: groups},
+	{name: "call_group", columns: groupColumns, label: "name", entity: groups, unique: "extension", vacant: "''"},
 	{name: "office", columns: officeColumns, key: "customer_id", entity: offices},
 	{name: "call_link", columns: callLinkColumns, label: "name", entity: callLinks, revocable: true},
 	{name: recordingLinkTable, columns: recordingLinkColumns, revocable: true},

@@ -22,6 +22,8 @@ const (
 	// readCommitted waits for a row's other writer where serializable fails, so it makes progress on rows that calls
 	// keep updating. The transaction must lock and check what it relies on.
 	readCommitted isolation = "READ COMMITTED"
+	// repeatableRead is for transactions that only read.
+	repeatableRead isolation = "REPEATABLE READ"
 )
 
 // session is the connection of one transaction.

@@ -58,12 +58,7 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 	if s.read, err = sqlitePool(path, sqliteReaders, "query_only(1)", readerCache); err != nil {
 		return err
 	}
-	s.writes = newPreparedWrites(s.write)
-	s.lookups = &lookups{DB: s.read, prepared: map[string]*sql.Stmt{}}
-	s.dialect = dialect{name: "SQLite", classify: classifySQLite,
-		manyRows: manyRows{parameters: 500, fewSizes: true, unnumbered: true}, // their cost grows with their square
-		goose:    goose.DialectSQLite3, migrations: func(files fs.FS) fs.FS { return strict{files} },
-		locker: func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil }, baseline: sqliteBaseline}
+	s.useSQLite(func() (lock.Locker, error) { return &fileLocker{path: path + ".migrating"}, nil })
 	ctx, cancel := context.WithTimeout(ctx, openTime)
 	defer cancel()
 	if err := s.answers(ctx); err != nil {
@@ -71,6 +66,16 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 		return err
 	}
 	return nil
+}
+
+// useSQLite completes a store that has its pools. locker guards the migrations.
+func (s *Store) useSQLite(locker func() (lock.Locker, error)) {
+	s.writes = newPreparedWrites(s.write)
+	s.lookups = &lookups{DB: s.read, prepared: map[string]*sql.Stmt{}}
+	s.dialect = dialect{name: "SQLite", classify: classifySQLite,
+		manyRows: manyRows{parameters: 500, fewSizes: true, unnumbered: true}, // their cost grows with their square
+		goose:    goose.DialectSQLite3, migrations: func(files fs.FS) fs.FS { return strict{files} },
+		locker: locker, baseline: sqliteBaseline}
 }
 
 // touch creates the file and its folder with owner-only permissions, which SQLite's log files inherit.

@@ -39,6 +39,7 @@ type Store struct {
 	recorder   atomic.Pointer[Recorder] // nil: revisions are not recorded
 	tx         *tx                      // set within Once: everything happens in it
 	memo       *memo                    // set within a draft: it answers find and all
+	origin     *Store                   // set in a Stage: the store that it has copied
 
 	packsTraces atomic.Bool
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/store"
@@ -116,6 +117,36 @@ func requireExisting[ID ~string](ctx context.Context, q tx, e entity, id ID) err
 		err = errNotThere(e, id)
 	}
 	return err
+}
+
+// requireUnremoved is requireExisting for a pipeline, and for any number of customers, tariffs and accounts.
+func requireUnremoved(p *pipeline, referred map[entity][]string) {
+	for _, e := range []entity{customers, tariffs, accounts} {
+		for part := range slices.Chunk(slices.Compact(slices.Sorted(slices.Values(referred[e]))), p.parameters) {
+			condition, args := among("id", part)
+			if p.remote {
+				p.exec("SELECT 1 FROM "+string(e)+" WHERE "+condition+" ORDER BY id"+forKeyShare, args...)
+			}
+			p.require("NOT EXISTS (SELECT 1 FROM "+string(e)+" WHERE "+condition+" AND removed_at > 0)", args...)
+		}
+	}
+}
+
+// idle has the conditions under which no call uses a row ($1).
+var idle = map[entity]string{
+	accounts: `EXISTS (SELECT 1 FROM account WHERE id = $1 AND balance = 0 AND reserved = 0 AND leased = 0)
+		AND NOT EXISTS (SELECT 1 FROM participant WHERE account_id = $1 AND left_at = 0)`,
+	rooms: `NOT EXISTS (SELECT 1 FROM conference WHERE room_id = $1 AND ended_at = 0)`,
+}
+
+// requireUnused ends a pipeline that removes an object, if a row refers to the object or a call uses it.
+func requireUnused(p *pipeline, e entity, id string) {
+	for _, u := range usesOf[e] {
+		p.require("NOT EXISTS (SELECT 1 FROM "+u.from+")", id)
+	}
+	if idle[e] != "" {
+		p.require(idle[e], id)
+	}
 }
 
 // forKeyShare is the lock that a foreign key takes on PostgreSQL. CockroachDB takes it for FOR SHARE.
