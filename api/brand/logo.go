@@ -78,7 +78,10 @@ func shrink(from image.Image, box image.Point) *image.NRGBA {
 }
 
 // average works on premultiplied values, so transparent pixels do not darken the edges.
-func average(from image.Image, area image.Rectangle) color.RGBA64 {
+func average(from image.Image, area image.Rectangle) color.Color {
+	if area.Size() == image.Pt(1, 1) { // premultiplying rounds, so a logo would change with each export and import
+		return from.At(area.Min.X, area.Min.Y)
+	}
 	var sum [4]uint64
 	for y := area.Min.Y; y < area.Max.Y; y++ {
 		for x := area.Min.X; x < area.Max.X; x++ {

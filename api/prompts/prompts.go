@@ -3,6 +3,7 @@ package prompts
 import (
 	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"net/http"
 	"path"
@@ -131,9 +132,24 @@ func (h promptResource) hearPrompt(ctx context.Context, in *InPrompt) (*huma.Str
 
 // playable is a prompt's sound for browsers.
 func playable(law []byte, version string) *huma.StreamResponse {
+	return ServeWAV(samplesOf(law), prompt.Wideband, version)
+}
+
+func samplesOf(law []byte) []int16 {
 	pcm := make([]int16, len(law))
 	_, _ = g711.MuLaw().Decode(pcm, law) // it fails only where the destination is shorter
-	return ServeWAV(pcm, prompt.Wideband, version)
+	return pcm
+}
+
+// downloaded recognizes a file that playable has served, and returns its sound. Trimming and levelling it again would change it with each
+// export and import.
+func downloaded(file []byte) (law []byte, is bool) {
+	data := file[min(len(file), len(soundfile.WAV(nil, prompt.Wideband, true))):]
+	pcm := make([]int16, len(data)/2)
+	law = make([]byte, len(pcm))
+	_, _ = binary.Decode(data, binary.LittleEndian, pcm) // the sizes fit
+	_, _ = g711.MuLaw().Encode(law, pcm)
+	return law, bytes.Equal(file, soundfile.WAV(samplesOf(law), prompt.Wideband, true))
 }
 
 // ServeWAV answers with a sound, or the requested range of it. version is its entity tag.
@@ -249,6 +265,9 @@ func (h promptResource) convertUpload(ctx context.Context, p store.Prompt) (law 
 	}
 	if sound.Wanted > sound.Found {
 		note = fmt.Sprintf("The file is truncated: its header says %.1f s, but it has %.1f s.", sound.Wanted.Seconds(), sound.Found.Seconds())
+	}
+	if stored, is := downloaded(rest.Uploaded(ctx)); is {
+		return stored, note, nil
 	}
 	law = make([]byte, len(sound.PCM))
 	_, err = g711.MuLaw().Encode(law, sound.PCM)
