@@ -123,6 +123,9 @@ func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker)
 
 // awaitEnd waits for the end of those of a customer's calls that are blocked.
 func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, blocked func(*callinfo.Call) bool) *rest.Reply[v1.Blocked] {
+	if backend.IsStaged(ctx) { // no call ends before the commit
+		return &rest.Reply[v1.Blocked]{}
+	}
 	clock := h.clock
 	for end := clock.Now().Add(h.blockWait); ; {
 		calls, whole := h.switchboard.Board().Live(ctx, callinfo.Filter{Scope: store.Scope{CustomerID: customer}})

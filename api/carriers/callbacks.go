@@ -76,7 +76,7 @@ func (h callbackResource) putCallback(ctx context.Context, in *struct {
 		return nil, err
 	}
 	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
-	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator
+	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator || in.Body.Granted != nil && !*in.Body.Granted
 	if p.Number, err = h.country.Typed(in.Number); err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}

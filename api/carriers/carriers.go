@@ -250,11 +250,30 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 			return nil, problem.New(http.StatusUnprocessableEntity, "when: %s", err)
 		}
 	}
-	if err := h.store.CreateRoute(ctx, r); err != nil {
+	if r.ID, err = h.createOnce(ctx, r); err != nil {
 		return nil, err
 	}
 	h.routes.Fresh()
 	return &rest.Reply[v1.Route]{Body: RouteView(r, c.Name)}, nil
+}
+
+// createOnce returns the id of an equal route if there is one, so that a repeated request does not double a carrier's share.
+func (h carrierResource) createOnce(ctx context.Context, r store.Route) (store.RouteID, error) {
+	if backend.IsStaged(ctx) { // a file has been compared already, and may have thousands of routes
+		return r.ID, h.store.CreateRoute(ctx, r)
+	}
+	routes, err := h.store.ListRoutes(ctx)
+	if err != nil {
+		return "", err
+	}
+	for _, existing := range routes {
+		id := existing.ID
+		existing.ID = r.ID
+		if existing == r {
+			return id, nil
+		}
+	}
+	return r.ID, h.store.CreateRoute(ctx, r)
 }
 
 // prefixOf reads the prefix of a new route. That of an ordinary route begins an international number, even if it is 911.

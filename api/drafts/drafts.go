@@ -61,14 +61,17 @@ func (r Drafter) Run(ctx context.Context, edit func(context.Context, *Draft) err
 	if err != nil {
 		return err
 	}
-	if len(last.Rescheduled) > 0 {
-		r.control.Reschedule(ctx, last.Rescheduled)
-	}
-	RecallLeases(ctx, r.leases, last.Limited...)
-	for _, user := range last.renamed {
-		err = errors.Join(err, user.Follow(r.officeState))
-	}
-	return err
+	rescheduled, limited, renamed := last.Rescheduled, last.Limited, last.renamed // a deferred effect must not keep the draft alive
+	return backend.AfterSave(ctx, func(ctx context.Context) (err error) {
+		if len(rescheduled) > 0 {
+			r.control.Reschedule(ctx, rescheduled)
+		}
+		RecallLeases(ctx, r.leases, limited...)
+		for _, user := range renamed {
+			err = errors.Join(err, user.Follow(r.officeState))
+		}
+		return err
+	})
 }
 
 // Handler turns an edit into the handler of an operation.

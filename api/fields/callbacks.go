@@ -11,4 +11,5 @@ var Callbacks = Table{Name: "callbacks", View: v1.Callback{}, Requests: []any{v1
 	{Path: "pin", Kind: Secret, Flag: "pin", Usage: "4 to 12 digits for the /callback page; without a PIN, the page cannot call the phone",
 		Control: Control{Section: "settings", Label: "PIN", Hint: "4 to 12 digits, for the callback web page."}},
 	{Path: "keepPin", Kind: Bool, Flag: "keep-pin", Usage: "without --pin, keep the phone's PIN instead of removing it"},
+	{Path: "granted", Kind: Bool},
 }}

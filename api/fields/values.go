@@ -13,6 +13,17 @@ func (f Field) TypeIn(request any) reflect.Type {
 	return member.Type
 }
 
+// Member returns the field's declaration in the last of a table's requests that has it, or else in the table's view.
+func (t Table) Member(f Field) reflect.StructField {
+	member, _ := lookUp(reflect.TypeOf(t.View), f.ViewPath())
+	for _, request := range t.Requests {
+		if declared, found := lookUp(reflect.TypeOf(request), f.Path); found {
+			member = declared
+		}
+	}
+	return member
+}
+
 // Get returns the field's value in a response, which must have the field. An absent object around it yields the zero value.
 func (f Field) Get(view any) any {
 	member, _ := lookUp(reflect.TypeOf(view), f.ViewPath())

@@ -22,8 +22,8 @@ import (
 // defaultCallLinkLifetime is long, because such a link is on a web site.
 const defaultCallLinkLifetime = 365 * 24 * time.Hour
 
-// defaultCallsPerAddress allows for a few colleagues behind one NAT.
-const defaultCallsPerAddress = 3
+// DefaultCallsPerAddress allows for a few colleagues behind one NAT.
+const DefaultCallsPerAddress = 3
 
 // callLinks has the handlers of the links by which visitors call a customer.
 type callLinks struct {
@@ -102,7 +102,7 @@ func (h callLinks) create(ctx context.Context, customer store.CustomerID, in *st
 // record stores a link, and returns its id.
 func (h callLinks) record(ctx context.Context, link weblink.Call, b v1.MakeCallLink) (store.CallLinkID, error) {
 	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
-		MaxPerAddress: defaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
+		MaxPerAddress: DefaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
 	fields.Apply(&l.MaxPerAddress, b.MaxPerAddress)
 	return l.ID, h.links.CreateCallLink(ctx, l)
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
@@ -74,5 +75,6 @@ func (h callGroups) put(ctx context.Context, g store.Group, oldName string) erro
 	if err != nil {
 		return err
 	}
-	return drafts.Renaming{Customer: g.CustomerID, Old: oldName, New: g.Name}.Follow(h.state)
+	renaming := drafts.Renaming{Customer: g.CustomerID, Old: oldName, New: g.Name}
+	return backend.AfterSave(ctx, func(context.Context) error { return renaming.Follow(h.state) })
 }

@@ -196,7 +196,7 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 		return nil, err
 	}
 	if b.Members != nil {
-		if err := h.groups.KeepLogins(g, members); err != nil {
+		if err := backend.AfterSave(ctx, func(context.Context) error { return h.groups.KeepLogins(g, members) }); err != nil {
 			return nil, err
 		}
 	}
@@ -289,5 +289,7 @@ func (h callGroups) remove(ctx context.Context, in *InGroup) (*rest.Empty, error
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Empty{}, errors.Join(h.groups.KeepLogins(g, nil), h.groups.Night.Delete(g))
+	return &rest.Empty{}, backend.AfterSave(ctx, func(context.Context) error {
+		return errors.Join(h.groups.KeepLogins(g, nil), h.groups.Night.Delete(g))
+	})
 }

@@ -6,12 +6,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -53,6 +55,13 @@ func (h tariffResource) putRateBatch(ctx context.Context, in *InTariff) (*rest.R
 		return &rest.Reply[v1.RatesSet]{Body: v1.RatesSet{Rates: len(rates)}}, h.store.PutRates(ctx, rates)
 	})
 }
+
+// ReadRate checks a rate, whatever its tariff and its start, and returns it as it would be stored.
+func ReadRate(country telephone.Country, v v1.Rate) (store.Rate, error) {
+	return wholeRate(country, time.Time{}, store.Tariff{ID: anyTariff}, v)
+}
+
+var anyTariff = store.NewTariffID()
 
 // maxRateLine is the size in bytes of a rate with all its periods.
 const maxRateLine = 8 << 10

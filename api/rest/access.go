@@ -54,7 +54,7 @@ func (s *Server) admit(ctx huma.Context, next func(huma.Context)) {
 		s.Connections.Authenticated(ctx.Context())
 	}
 	if !ok || !e.Allows(who.Role) {
-		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement()))
+		s.refuse(ctx, e.forbidden(who))
 		return
 	}
 	who, err = actingCaller(ctx.Context(), s.Auth, e, who)
@@ -68,6 +68,10 @@ func (s *Server) admit(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 	next(huma.WithContext(ctx, rpc.WithToken(ctx.Context(), who.Secret)))
+}
+
+func (e Endpoint) forbidden(who auth.Caller) huma.StatusError {
+	return problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement())
 }
 
 func (s *Server) refuseUnauthenticated(ctx huma.Context, err error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -103,8 +104,10 @@ func runAudited(ctx context.Context, s *Server, e Endpoint, in any, handle bound
 		o.is = requestedFields(e, o, in)
 	}
 	t.Fields = differences(o.was, o.is)
-	s.journalEntry(ctx, t)
-	return out, nil
+	return out, backend.AfterSave(ctx, func(ctx context.Context) error {
+		s.journalEntry(ctx, t)
+		return nil
+	})
 }
 
 // requestedFields returns the fields of a request, for the audit trail.

@@ -24,6 +24,7 @@ type Turns struct {
 	operator  lane // its uploads
 	exports   lane // until the last row is written
 	Workbooks lane // while one of usage records is made
+	Stages    lane // while a copy of the configuration is in memory
 }
 
 func newTurns(processor quota.ProcessorShare) Turns {
@@ -34,6 +35,7 @@ func newTurns(processor quota.ProcessorShare) Turns {
 		operator:  newLane("uploads and imports", quota.Limits{Running: 1, RunningEach: 1, WaitingEach: 64}),
 		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processor}),
 		Workbooks: newLane("workbooks", quota.Limits{Running: 2, RunningEach: 1, WaitingEach: 16}),
+		Stages:    newLane("configuration files", quota.Limits{Running: 3, RunningEach: 1, WaitingEach: 16}),
 	}
 }
 

@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
@@ -33,12 +34,14 @@ func addOccurrences(view *v1.RoomSchedule, s schedule.Schedule, now time.Time) {
 	}
 }
 
-// Defaults of a new schedule.
-const (
-	defaultLength  = time.Hour
-	defaultEarly   = 10 * time.Minute
-	defaultWarning = 5 * time.Minute
-)
+// ScheduleDefaults returns those of a new schedule. The warning depends on the given length, which is 0 for the default.
+func ScheduleDefaults(given time.Duration) (length, early, warning time.Duration) {
+	length, early, warning = time.Hour, 10*time.Minute, 5*time.Minute
+	if cmp.Or(given, length) <= 2*warning {
+		warning = 0
+	}
+	return length, early, warning
+}
 
 func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.Time) error {
 	if given == nil {
@@ -46,7 +49,7 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	}
 	changed := *s
 	if s.IsZero() {
-		changed = schedule.Schedule{Length: defaultLength, Early: defaultEarly}
+		changed.Length, changed.Early, _ = ScheduleDefaults(0)
 		if given.Start != nil && *given.Start != "" && given.Zone == nil {
 			return problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin")
 		}
@@ -60,10 +63,7 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	fields.ApplySeconds(&changed.Early, given.EarlySeconds)
 	fields.ApplySeconds(&changed.Warning, given.WarningSeconds)
 	if s.IsZero() && given.WarningSeconds == nil {
-		changed.Warning = defaultWarning
-		if changed.Length <= 2*defaultWarning {
-			changed.Warning = 0
-		}
+		_, _, changed.Warning = ScheduleDefaults(changed.Length)
 	}
 	read, err := changed.Read()
 	if err != nil {

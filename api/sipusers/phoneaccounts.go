@@ -67,7 +67,7 @@ func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }
 		lookup.InUser
 		Body v1.PutSIPUser
 	}{lookup.InUser{Username: b.Username}, v1.PutSIPUser{
-		Account: b.Account, Password: generatePhonePassword(),
+		Account: b.Account, Password: GeneratePassword(),
 		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
 	}}
 	err = h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) error {
@@ -111,8 +111,8 @@ func customerUsername(customer store.CustomerID, name string) (string, error) {
 	return name + suffix, nil
 }
 
-// generatePhonePassword returns 100 random bits in lower-case letters and digits, which can be typed on a phone.
-func generatePhonePassword() string { return strings.ToLower(rand.Text()[:20]) }
+// GeneratePassword returns 100 random bits in lower-case letters and digits, which can be typed on a phone.
+func GeneratePassword() string { return strings.ToLower(rand.Text()[:20]) }
 
 func resetSIPPassword(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InUser
@@ -125,7 +125,7 @@ func resetSIPPassword(ctx context.Context, d *drafts.Draft, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	password := generatePhonePassword()
+	password := GeneratePassword()
 	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, password)
 	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err

@@ -275,6 +275,7 @@ func (h UserResource) removeUser(ctx context.Context, in *struct {
 	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookupErr != nil || realm != h.realm {
 		return &rest.Empty{}, err
 	}
-	return &rest.Empty{}, errors.Join(h.officeState.DeleteOwner("", u.Key()),
-		drafts.Renaming{Customer: customer, Old: u.Username, New: ""}.Follow(h.officeState))
+	return &rest.Empty{}, backend.AfterSave(ctx, func(context.Context) error {
+		return errors.Join(h.officeState.DeleteOwner("", u.Key()), drafts.Renaming{Customer: customer, Old: u.Username}.Follow(h.officeState))
+	})
 }

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -54,10 +56,16 @@ func (h sharedMailboxes) putListeners(ctx context.Context, in *struct {
 		users = append(users, u)
 	}
 	before := v1.MailboxListeners{Listeners: h.boxes.Listeners.Names(box)}
-	if err := h.boxes.Listeners.Set(box, users); err != nil {
+	if err := backend.AfterSave(ctx, func(context.Context) error { return h.boxes.Listeners.Set(box, users) }); err != nil {
 		return nil, err
 	}
-	after := v1.MailboxListeners{Listeners: h.boxes.Listeners.Names(box)}
+	after := v1.MailboxListeners{Listeners: []string{}}
+	for _, u := range users {
+		if u.Key() != box.Owner && !slices.Contains(after.Listeners, u.Username) {
+			after.Listeners = append(after.Listeners, u.Username)
+		}
+	}
+	slices.Sort(after.Listeners)
 	rest.ChangedOutsideStore(ctx, before, after)
 	return &rest.Reply[v1.MailboxListeners]{Body: after}, nil
 }

@@ -22,4 +22,5 @@ type PutCallback struct {
 	To      string `json:"to,omitempty" maxLength:"64" doc:"Number to connect to. If omitted, the user enters it by DTMF" example:"+43 1 234567"`
 	PIN     string `json:"pin,omitempty" pattern:"^([0-9]{4,12})?$" patternDescription:"4 to 12 digits" doc:"PIN for the callback page, which is unavailable without one. Only a hash is stored"`
 	KeepPIN bool   `json:"keepPin,omitempty" doc:"If pin is omitted, an existing PIN is kept instead of removed"`
+	Granted *bool  `json:"granted,omitempty" doc:"An operator grants the phone for the shared numbers, unless this is false. A grant stays"`
 }

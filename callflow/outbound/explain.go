@@ -67,10 +67,8 @@ func (d *Dialer) explainDialled(ctx context.Context, q Query) (dialplan.Target, 
 	if q.Forwarding && q.User != "" && target.User.Username == q.User {
 		return target, errToItself
 	}
-	if feature := target.Handler.Feature; feature.Feature == store.FeatureLeaveMessage {
-		if _, found := d.config.Directory.Colleague(ctx, r.Customer, feature.Argument); !found {
-			return target, fmt.Errorf("%w mailbox %.64q: write the name or extension of a SIP user", store.ErrInvalid, feature.Argument)
-		}
+	if err := d.checkMailbox(ctx, r.Customer, target); err != nil {
+		return target, err
 	}
 	target.Notes = callee{d, Invitation{Room: conference.Spec{Room: store.Room{CustomerID: r.Customer}}}, target.User}.explain(ctx)
 	if target.Kind == dialplan.Group {

@@ -3,6 +3,7 @@ package outbound
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -15,11 +16,25 @@ import (
 
 // Resolve runs the dial plan on the node's catalogue.
 func (d *Dialer) Resolve(ctx context.Context, r dialplan.Request) (dialplan.Target, error) {
+	return d.resolveWith(ctx, r, facts{ctx, d})
+}
+
+func (d *Dialer) resolveWith(ctx context.Context, r dialplan.Request, f dialplan.Facts) (dialplan.Target, error) {
 	if r.Customer != "" {
 		r.Office = officeFacts{ctx, d, r.Customer}
 	}
 	r.ShortRoutes = func(s routing.Short) ([]routing.Route, error) { return d.config.Trunks.ShortRoutes(ctx, s) }
-	return dialplan.Resolve(r, facts{ctx, d})
+	return dialplan.Resolve(r, f)
+}
+
+// checkMailbox refuses a target that leaves a message for a user who does not exist.
+func (d *Dialer) checkMailbox(ctx context.Context, customer store.CustomerID, t dialplan.Target) error {
+	if feature := t.Handler.Feature; feature.Feature == store.FeatureLeaveMessage {
+		if _, found := d.config.Directory.Colleague(ctx, customer, feature.Argument); !found {
+			return fmt.Errorf("%w mailbox %.64q: write the name or extension of a SIP user", store.ErrInvalid, feature.Argument)
+		}
+	}
+	return nil
 }
 
 // facts is the dialplan.Facts of one request.
