@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/callcontrol"
 	"github.com/conclave-voice/conclave/api/carriers"
 	"github.com/conclave-voice/conclave/api/conferences"
+	"github.com/conclave-voice/conclave/api/configfile"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/imports"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -51,6 +52,9 @@ func New(c backend.Config) http.Handler {
 	router.Get(rest.Prefix+"/asyncapi.json", callcontrol.ServeAsyncAPI(s.Huma.OpenAPI()))
 	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
 	router.Method(http.MethodGet, recordings.ViewerPattern, recordings.NewViewers(s))
+	if stages, is := c.Store.(configfile.Stager); is {
+		configfile.Register(s, stages, func(staged backend.Config) huma.API { return configuring(s, staged) })
+	}
 	for _, register := range []func(*rest.Server){
 		accounts.Register, applications.Register, audit.Register, callcontrol.Register, carriers.Register,
 		conferences.Register, imports.Register, nodes.Register, numbers.Register, office.Register,
@@ -60,6 +64,18 @@ func New(c backend.Config) http.Handler {
 		register(s)
 	}
 	return router
+}
+
+// configuring returns an API with the operations that configuration files use.
+func configuring(outer *rest.Server, c backend.Config) huma.API {
+	s := outer.Nested(c, humachi.New(chi.NewRouter(), document()))
+	for _, register := range []func(*rest.Server){
+		accounts.Register, applications.Register, carriers.Register, numbers.Register, office.Register, people.Register,
+		personaldata.Register, pricing.Register, prompts.Register, rooms.Register, sipusers.Register,
+	} {
+		register(s)
+	}
+	return s.Huma
 }
 
 // document is the head of the OpenAPI document.

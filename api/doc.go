@@ -16,7 +16,8 @@
 //     Any other operation fails at once while the database is unavailable.
 //  5. If the operation changes a new store type, add that to [audit.Snapshot].
 //  6. If the handler uses only the methods of store.Draft, make it a drafts.Handler, which saves round trips to the database.
-//  7. A refused PATCH changes nothing. Check all fields, and then write once: to the store, by conference.AllOrNothing, or by an
+//  7. If it configures something, give it a kind in package configfile, and wrap its effects outside the store in backend.AfterSave.
+//  8. A refused PATCH changes nothing. Check all fields, and then write once: to the store, by conference.AllOrNothing, or by an
 //     officestate.Batch.
 //
 // The tests in package apitest try every operation, including a new one, with each role and as another customer.

@@ -5,7 +5,7 @@ import "github.com/spf13/cobra"
 // Commands returns the command groups for the root command.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
-		statusCommand(), brandingCommand(),
+		statusCommand(), exportCommand(), diffCommand(), applyCommand(), brandingCommand(),
 		officeCommand(), retentionCommand(), emergencyCommand(),
 		groupsCommand(),
 		presenceCommand(),

@@ -90,6 +90,7 @@ var withoutAPage = map[string]string{
 	"a step of a program that controls calls": `connect-numbers bridge-call join-call leave-call keys-call play-call whisper-call record-call
 		redirect-call streams-call stop-call-streams stream-conference stop-conference-streams take-calls release-calls`,
 	"the softphone uses it": "get-phone-credentials",
+	"for files in git":      "export-configuration apply-configuration",
 	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
 		get-site list-ad-hoc-conferences`,
