@@ -17,7 +17,7 @@ import (
 )
 
 func carriersCommand() *cobra.Command {
-	return group("carriers", "Manage and test carriers (SIP trunks for outbound calls)",
+	cmd := group("carriers", "Manage and test carriers (SIP trunks for outbound calls)",
 		`A carrier is a SIP trunk for outbound calls. Routes choose the carrier for each call.`,
 		func(c *connection) []*cobra.Command {
 			list := listCommand(c, "List carriers", "/carriers", longPages(), "ID NAME ADDRESS TRANSPORT USER BEFORE CODECS OFF CALLS STATE",
@@ -30,6 +30,8 @@ func carriersCommand() *cobra.Command {
 				one.removePermanently(c, "Also removes the routes to the carrier."),
 				testCall(c), carrierUsage(c)}
 		})
+	cmd.Aliases = []string{"trunks"}
+	return cmd
 }
 
 // carrierState is how a carrier is, in a few words.

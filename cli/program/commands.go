@@ -51,9 +51,17 @@ API, at http://127.0.0.1:8080 or the URL in --api.`,
 		c.GroupID = "use"
 		root.AddCommand(c)
 	}
-	root.AddCommand(manual.Command())
+	root.AddCommand(manual.Command(), versionCommand())
 	explainArguments(root)
 	return root
+}
+
+// versionCommand prints the same as --version.
+func versionCommand() *cobra.Command {
+	return &cobra.Command{Use: "version", Short: "Print this program's version", Args: cobra.NoArgs,
+		Run: func(cmd *cobra.Command, _ []string) {
+			fmt.Fprintln(cmd.OutOrStdout(), cmd.Root().Name(), "version", cmd.Root().Version)
+		}}
 }
 
 // devCommand is `conclave dev`.
