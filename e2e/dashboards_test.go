@@ -3,6 +3,8 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -55,6 +57,33 @@ func TestDashboardsUseExportedMetrics(t *testing.T) {
 			t.Errorf("%s: %v", filepath.Base(file), err)
 		}
 	}
+	checkMetricsReference(t, c.nodes["a1"].API())
+}
+
+// checkMetricsReference fails if a node exports a metric that the manual lacks.
+func checkMetricsReference(t *testing.T, api string) {
+	page, err := os.ReadFile("../docs/reference/metrics.md")
+	must(t, err)
+	names := regexp.MustCompile(`conclave_\w+`).FindAllString(string(page), -1)
+	listed := regexp.MustCompile("^(" + strings.ReplaceAll(strings.Join(names, "|"), "KIND", `\w+`) + ")$")
+	for _, match := range regexp.MustCompile(`# TYPE (conclave_\w+) (\w+)`).FindAllStringSubmatch(metricsText(t, api), -1) {
+		name, kind := match[1], match[2]
+		if !listed.MatchString(name) {
+			t.Errorf("docs/reference/metrics.md lacks %s; server/reference_test.go should find its declaration", name)
+		}
+		if strings.HasSuffix(name, "_total") != (kind == "counter") {
+			t.Errorf("%s is a %s, but the manual says that exactly the counters end in _total", name, kind)
+		}
+	}
+}
+
+func metricsText(t *testing.T, api string) string {
+	response, err := http.Get(api + "/metrics")
+	must(t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	must(t, err)
+	return string(text)
 }
 
 // Each alert names a remedy, and Prometheus accepts the rules and the dashboards' queries.

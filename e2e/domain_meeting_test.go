@@ -81,9 +81,9 @@ func addMachines(t *testing.T, ctx context.Context, router *netns.Namespace) (se
 	return add("server", "cloud", "10.7.0.2"), add("moderator", "people", "192.0.2.2"), add("guest", "people", "192.0.2.3")
 }
 
-// followReadme starts the README's one command on an empty machine, and has the moderator join. It returns the banner, her browser
+// meetColleague starts the manual's one command on an empty machine, and has the moderator join. It returns the banner, her browser
 // and the guest's machine.
-func followReadme(t *testing.T, ctx context.Context, router *netns.Namespace) (string, *browser.Browser, *netns.Namespace) {
+func meetColleague(t *testing.T, ctx context.Context, router *netns.Namespace) (string, *browser.Browser, *netns.Namespace) {
 	server, moderator, guest := addMachines(t, ctx, router)
 	ca := pebble.Start(t, pebble.Options{Name: testDomain, Address: serverAddress, Port: 443, Lifetime: 24 * time.Hour, Listen: "192.0.2.1"})
 	n := process.Start(t, process.Command{Name: "node", Path: node.Several(t), Args: append([]string{"dev"}, ca.Flags...), In: server,
@@ -125,7 +125,7 @@ func TestMeetingPageFromOneCommand(t *testing.T) {
 	if router == nil {
 		return
 	}
-	banner, ann, guest := followReadme(t, ctx, router)
+	banner, ann, guest := meetColleague(t, ctx, router)
 	ben := joinFrom(t, guest, inBanner(t, banner, "guests:"), 1, "Ben", browser.Green)
 	ben.Hears(tone.Caller(0))
 	ann.Hears(tone.Caller(1))
@@ -147,7 +147,7 @@ func TestFirefoxFromOneCommand(t *testing.T) {
 	if router == nil {
 		return
 	}
-	banner, ann, guest := followReadme(t, ctx, router)
+	banner, ann, guest := meetColleague(t, ctx, router)
 	ben := browser.StartFirefoxIn(t, guest, tone.Caller(1))
 	ben.Open(inBanner(t, banner, "guests:"))
 	ben.Listen()

@@ -98,7 +98,7 @@ func TestMeetingByTLSAlone(t *testing.T) {
 	if router == nil {
 		return
 	}
-	banner, ann, guest := followReadme(t, ctx, router)
+	banner, ann, guest := meetColleague(t, ctx, router)
 	ann.Toggle("camera") // off while the others join, for two cores
 	must(t, router.Nft(ctx, `table ip strict {
 		chain tls { type filter hook forward priority 0; tcp dport 443 @ih,32,32 0x2112a442 drop; }

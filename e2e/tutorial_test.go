@@ -1,24 +1,17 @@
 package e2e
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/node"
-	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
@@ -49,33 +42,17 @@ func TestTutorial(t *testing.T) {
 	})
 }
 
-// tutorial follows the page, one shell block after the other.
-type tutorial struct {
-	t      *testing.T
-	ctx    context.Context
-	dir    string
-	api    string
-	env    []string
-	page   string
-	blocks []string // those that are left
-}
+// tutorial follows docs/tutorial.md.
+type tutorial struct{ *walkthrough }
 
 // readTutorial returns the tutorial at the end of its installation step.
 func readTutorial(t *testing.T, sip, api string) *tutorial {
-	text, err := os.ReadFile("../docs/tutorial.md")
-	must(t, err)
-	r := &tutorial{t: t, ctx: within(t, 2*time.Minute), dir: t.TempDir(), api: "http://" + api}
-	r.page = strings.NewReplacer("127.0.0.1:5060", sip, "127.0.0.1:8080", api,
-		"127.0.0.1:5070", loopback.Address(loopback.Ports(t, 2))).Replace(string(text))
-	for _, match := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(r.page, -1) {
-		r.blocks = append(r.blocks, match[1])
-	}
+	r := &tutorial{readPage(t, "../docs/tutorial.md", "http://"+api,
+		"127.0.0.1:5060", sip, "127.0.0.1:8080", api, "127.0.0.1:5070", loopback.Address(loopback.Ports(t, 2)))}
 	r.block("go build")
-	must(t, os.Symlink(node.Program(t), filepath.Join(r.dir, "conclave")))
 	rtp := loopback.Ports(t, 20)
-	r.env = []string{"PATH=" + r.dir + ":" + os.Getenv("PATH"), "CONCLAVE_API=" + r.api,
-		fmt.Sprintf("CONCLAVE_RTP=%d-%d", rtp, rtp+19),
-		"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_STORE_TIMEOUT=3s"} // other tests keep the machine busy
+	r.env = append(r.env, fmt.Sprintf("CONCLAVE_RTP=%d-%d", rtp, rtp+19),
+		"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_STORE_TIMEOUT=3s") // other tests keep the machine busy
 	return r
 }
 
@@ -138,64 +115,14 @@ func (r *tutorial) fromTrunkToBill() {
 	if bill := r.run("conclave billing verify"); !strings.Contains(bill, "99.80") {
 		t.Errorf("the bill lacks the balance 99.80:\n%s", bill)
 	}
-	if len(r.blocks) > 0 {
-		t.Errorf("these blocks of the tutorial were not run: %q", r.blocks)
-	}
-}
-
-// block takes the next shell block, which must contain the text.
-func (r *tutorial) block(text string) string {
-	r.t.Helper()
-	if len(r.blocks) == 0 || !strings.Contains(r.blocks[0], text) {
-		r.t.Fatalf("the tutorial's next block should contain %q; these are left: %q", text, r.blocks)
-	}
-	next := r.blocks[0]
-	r.blocks = r.blocks[1:]
-	return next
-}
-
-// says fails the test if the tutorial's prose no longer has the text.
-func (r *tutorial) says(text string) {
-	r.t.Helper()
-	if !strings.Contains(r.page, text) {
-		r.t.Fatalf("the tutorial does not say %s", text)
-	}
-}
-
-func (r *tutorial) shell(script string) *exec.Cmd {
-	cmd := exec.CommandContext(r.ctx, "bash", "-ec", script)
-	cmd.Dir, cmd.Env = r.dir, append(os.Environ(), r.env...)
-	return cmd
-}
-
-// run runs the next block, and returns its output.
-func (r *tutorial) run(text string) string {
-	r.t.Helper()
-	script := r.block(text)
-	out, err := r.shell(script).CombinedOutput()
-	if err != nil {
-		r.t.Fatalf("%s%v\n%s", script, err, out)
-	}
-	return string(out)
-}
-
-// start runs the next block, a single command, in the background.
-func (r *tutorial) start(name, text string, stdin *os.File) *process.Process {
-	r.t.Helper()
-	return process.Start(r.t, process.Command{Name: name, Path: "bash", Args: []string{"-c", "exec " + r.block(text)},
-		Dir: r.dir, Env: r.env, Stdin: stdin})
+	r.finish()
 }
 
 // awaitJoined waits until the caller is in the conference, and so is charged.
 func (r *tutorial) awaitJoined() {
 	r.t.Helper()
 	await(r.t, r.ctx, "one caller in a conference", func() (string, bool) {
-		response, err := http.Get(r.api + "/metrics")
-		must(r.t, err)
-		defer response.Body.Close()
-		metrics, err := io.ReadAll(response.Body)
-		must(r.t, err)
-		line := regexp.MustCompile(`(?m)^conclave_calls_in_conferences\b.*`).FindString(string(metrics))
+		line := regexp.MustCompile(`(?m)^conclave_calls_in_conferences\b.*`).FindString(metricsText(r.t, r.api))
 		return line, strings.HasSuffix(line, " 1")
 	})
 }

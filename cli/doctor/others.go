@@ -52,7 +52,7 @@ func database(ctx context.Context, p *examination) {
 		return
 	}
 	if errors.Is(err, store.ErrReadOnly) {
-		p.add("database", Error, "name the primary in --store, or promote this replica: docs/operator/database-failover.md", "%v", err)
+		p.add("database", Error, "name the primary in --store, or promote this replica: docs/guides/recover.md", "%v", err)
 		return
 	}
 	if err != nil {
@@ -79,7 +79,7 @@ func database(ctx context.Context, p *examination) {
 	off := about.Ahead.Round(time.Millisecond)
 	p.add("clock", skewLevel(off), clockFix, "the database's clock is %v off from this machine's", off.Abs())
 	if err := p.config.CheckReleases(ctx, s); err != nil {
-		p.add("other nodes", Error, "docs/operator/operations.md#upgrade", "%v", err)
+		p.add("other nodes", Error, "docs/guides/upgrade.md", "%v", err)
 	} else if err := s.CheckSchema(ctx); err != nil {
 		p.add("database", Error, "run conclave init with this configuration to create or migrate the schema", "%v", err)
 	} else if strings.HasPrefix(about.Version, "PostgreSQL") && !s.Fence().Identifies() {

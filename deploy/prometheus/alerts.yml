@@ -16,7 +16,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "All nodes of {{ $labels.site }} are down"
-          runbook: "See docs/operator/operations.md, Site failure. conclave sites list at another site shows whether it is down, or only unreachable from here."
+          runbook: "See docs/guides/recover.md#a-site-is-down. conclave sites list at another site shows whether it is down, or only unreachable from here."
       - alert: CallersRefused
         expr: conclave_overloaded == 1
         for: 1m

@@ -20,7 +20,7 @@ ports:
   http: 8080 # API, portal, and the WebSocket of browsers
   monitoring: 0 # health and metrics. 0: at the port http, or at 8081 if that has TLS
   cluster: 7940 # the first of four
-  rtp: 20000-29999 # eight are enough with hostSettings: docs/operator/operations.md, "RTP ports"
+  rtp: 20000-29999 # eight are enough with hostSettings: docs/concepts/ports.md#rtp-ports
 
 # HTTPS, secure WebSocket and SIP over TLS. Nodes take a renewed certificate while they run.
 tls:
