@@ -3,6 +3,7 @@
 //
 //	tools      which Debian packages a test needs, and what happens without them
 //	bounded    bounds on a parser's time and allocation
+//	generated  keeps the manual's generated pages current
 //	loopback   ports on 127.0.0.1 that no other test has
 //	process    child processes that never outlive their test
 //	cpu        the machine's idle time, steal and run queue

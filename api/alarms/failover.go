@@ -64,6 +64,13 @@ func (r Rewinds) Read(ctx context.Context, sites []v1.SiteDetail) []v1.Alarm {
 	return alarms
 }
 
+// HoldAlarm reports that an operator holds the replay.
+func HoldAlarm(since time.Time, by string) v1.Alarm {
+	return v1.Alarm{Since: since, Do: "Restore the backup, or: conclave journal release",
+		What: fmt.Sprintf("The replay is held since %s, by %s. After a failover or a restore the database would not be used.",
+			since.Format(losses.Layout), by)}
+}
+
 func gapAlarm(gap losses.Gap) v1.Alarm {
 	return v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: gap.To, Lost: v1.TimeSpan{From: gap.From, To: gap.To},
 		What: gap.Lost(),

@@ -19,6 +19,7 @@ import (
 // operation is an operation in the OpenAPI document.
 type operation struct {
 	OperationID string           `json:"operationId"`
+	Summary     string           `json:"summary"`
 	Description string           `json:"description"`
 	Tags        []string         `json:"tags"`
 	Security    []map[string]any `json:"security"`

@@ -2,14 +2,12 @@ package fields
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
-)
 
-var update = flag.Bool("update", false, "write docs/operator/fields.md")
+	"github.com/conclave-voice/conclave/testenv/generated"
+)
 
 const referenceHead = `# Fields of the catalogue
 
@@ -49,13 +47,5 @@ func referencePage() string {
 }
 
 func TestReferencePage(t *testing.T) {
-	const name = "../../docs/operator/fields.md"
-	if *update {
-		if err := os.WriteFile(name, []byte(referencePage()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if text, err := os.ReadFile(name); string(text) != referencePage() {
-		t.Errorf("docs/operator/fields.md differs from the tables (%v); run go test ./api/fields -update", err)
-	}
+	generated.Check(t, "../../docs/operator/fields.md", referencePage())
 }

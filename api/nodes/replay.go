@@ -2,14 +2,13 @@ package nodes
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 
+	"github.com/conclave-voice/conclave/api/alarms"
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
@@ -63,8 +62,5 @@ func (r replayResource) alarms() []v1.Alarm {
 		return nil
 	}
 	h := status.Holds[0]
-	return []v1.Alarm{{Since: h.At,
-		What: fmt.Sprintf("The replay is held since %s, by %s. After a failover or a restore the database would not be used.",
-			h.At.Format(losses.Layout), h.By),
-		Do: "Restore the backup, or: conclave journal release"}}
+	return []v1.Alarm{alarms.HoldAlarm(h.At, h.By)}
 }

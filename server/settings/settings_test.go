@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"strings"
@@ -12,9 +11,8 @@ import (
 
 	"github.com/conclave-voice/conclave/server"
 	"github.com/conclave-voice/conclave/server/charging"
+	"github.com/conclave-voice/conclave/testenv/generated"
 )
-
-var update = flag.Bool("update", false, "write docs/operator/configuration.md")
 
 // read reads settings as conclave run does.
 func read(t *testing.T, file string, env map[string]string, args ...string) (server.Config, error) {
@@ -120,16 +118,6 @@ func TestErrorsNameKeyValueAndFix(t *testing.T) {
 	}
 }
 
-// docs/operator/configuration.md matches the code. After a change: go test -update.
-func TestDocumentIsTrue(t *testing.T) {
-	const name = "../../docs/operator/configuration.md"
-	if *update {
-		if err := os.WriteFile(name, []byte(Document()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	text, err := os.ReadFile(name)
-	if err != nil || string(text) != Document() {
-		t.Errorf("docs/operator/configuration.md differs from the keys (%v); go test ./server/settings -update", err)
-	}
+func TestReferencePage(t *testing.T) {
+	generated.Check(t, "../../docs/operator/configuration.md", Document())
 }
