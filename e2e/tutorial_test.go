@@ -19,17 +19,20 @@ import (
 func TestTutorial(t *testing.T) {
 	t.Parallel()
 	tools.Need(t, tools.Baresip)
-	t.Run("empty", func(t *testing.T) {
-		t.Parallel()
-		ports := loopback.Ports(t, 4)
-		r := readTutorial(t, loopback.Address(ports), loopback.Address(ports+2))
-		token := regexp.MustCompile(`cv_\w+`).FindString(r.run("conclave init"))
-		server := r.start("node", "conclave run", nil)
-		r.block("export CONCLAVE_TOKEN")
-		r.env = append(r.env, "CONCLAVE_TOKEN="+token)
-		must(t, server.Poll(r.ctx, func() error { return r.shell("conclave nodes ready").Run() }))
-		r.fromTrunkToBill()
-	})
+	for way, configure := range map[string]func(*tutorial){"empty": (*tutorial).configureByCommands, "file": (*tutorial).configureByFile} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			ports := loopback.Ports(t, 4)
+			r := readTutorial(t, loopback.Address(ports), loopback.Address(ports+2))
+			token := regexp.MustCompile(`cv_\w+`).FindString(r.run("conclave init"))
+			server := r.start("node", "conclave run", nil)
+			r.block("export CONCLAVE_TOKEN")
+			r.env = append(r.env, "CONCLAVE_TOKEN="+token)
+			must(t, server.Poll(r.ctx, func() error { return r.shell("conclave nodes ready").Run() }))
+			configure(r)
+			r.callAndBill()
+		})
+	}
 	t.Run("dev", func(t *testing.T) {
 		t.Parallel()
 		n := node.Start(t, node.Options{})
@@ -38,7 +41,8 @@ func TestTutorial(t *testing.T) {
 		for _, skipped := range []string{"conclave init", "conclave run", "export CONCLAVE_TOKEN"} {
 			r.block(skipped)
 		}
-		r.fromTrunkToBill()
+		r.configureByCommands()
+		r.callAndBill()
 	})
 }
 
@@ -56,11 +60,30 @@ func readTutorial(t *testing.T, sip, api string) *tutorial {
 	return r
 }
 
-// fromTrunkToBill follows steps 3 to 7.
-func (r *tutorial) fromTrunkToBill() {
-	t := r.t
+// configureByCommands follows steps 3 and 4. The file must then have nothing to add.
+func (r *tutorial) configureByCommands() {
 	r.run("conclave rules add")
 	r.run("conclave rooms add")
+	if out := r.run("conclave apply"); !strings.HasPrefix(out, "No changes.") {
+		r.t.Errorf("after the commands, the file gives:\n%swant no changes", out)
+	}
+	r.block("top-up")
+}
+
+// configureByFile takes the other way, and checks an export of the result.
+func (r *tutorial) configureByFile() {
+	r.block("conclave rules add")
+	r.block("conclave rooms add")
+	r.run("conclave apply")
+	r.run("top-up")
+	if out, err := r.shell("conclave export saved && conclave diff saved --prune --exit-code").CombinedOutput(); err != nil {
+		r.t.Errorf("the diff of an export: %v, want no changes:\n%s", err, out)
+	}
+}
+
+// callAndBill follows steps 5 to 7.
+func (r *tutorial) callAndBill() {
+	t := r.t
 	r.run("gateway/config")
 
 	stdin, keyboard, err := os.Pipe()
