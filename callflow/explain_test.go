@@ -31,13 +31,4 @@ func TestAnExplanationAgreesWithTheCall(t *testing.T) {
 			t.Errorf("%s presents %q, %v; want %q without a warning", target, target.Presented, err, want)
 		}
 	}
-	bob := o.user("bob")
-	bob.Number = ""
-	o.must(o.store.PutSIPUser(o.ctx, bob))
-	edit := store.AccountEdit{Settings: func(a *store.Account) { a.Calls.From = "" }}
-	_, err := o.store.EditAccount(o.ctx, store.Scope{}, bob.AccountID, edit)
-	o.must(err)
-	if target, err := explain(personNumber); target.Presented != "anonymous" || !strings.Contains(target.String(), "--calls-from") {
-		t.Errorf("%s presents %q, %v; want anonymous, and the fix", target, target.Presented, err)
-	}
 }

@@ -20,6 +20,9 @@ func TestMistakesAreNotSilent(t *testing.T) {
 			t.Errorf("the dry run of %s: %s, %v; want it to list the refused row, and to fail", group, out, err)
 		}
 	}
+	if out := command(t, ctx, n, "routes", "show", "+4930123456", "--user", "bob"); !strings.Contains(out, "has no caller ID") {
+		t.Errorf("the explanation is %s; want it to say that the call is anonymous", out)
+	}
 	command(t, ctx, n, "numbers", "add", "4989555000", "--forward", "sip:alise@conclave", "--account", "conf1234")
 	if out := command(t, ctx, n, "status"); strings.Count(out, "Warning") != 1 || !strings.Contains(out, `did you mean "alice"?`) {
 		t.Errorf("the status is %s; want one warning, about the mistyped user", out)

@@ -19,7 +19,9 @@ const (
 )
 
 func (h Control) justMoved(c store.Conference) bool {
-	return (c.EndReason == store.EndMoved || c.EndReason == store.EndDrain) && h.active.now().Sub(c.EndedAt) < moveTime
+	// The row says superseded from the start of the new conference until the old focus reports the cause.
+	moved := c.EndReason == store.EndMoved || c.EndReason == store.EndDrain || c.EndReason == store.EndSuperseded
+	return moved && h.active.now().Sub(c.EndedAt) < moveTime
 }
 
 // awaitDeparture reports whether a node has ceased to host a conference within moveTime. Before that, a command to the new focus would
