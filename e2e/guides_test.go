@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"context"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -14,7 +15,6 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/postgres"
 	"github.com/conclave-voice/conclave/testenv/released"
-	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
 // readGuide directs a guide's commands to a node.
@@ -109,11 +109,7 @@ func followClusterGuides(t *testing.T, previous string) {
 	in.start(installed, "a1", "a2", "a3")
 	a1, a2, a3 := in.nodes["a1"], in.nodes["a2"], in.nodes["a3"]
 	provisionNode(t, ctx, a1)
-	caller := in.call(0, "a1") // this and the skipped steps close the setup checklist, which the alarms would show
-	joined(t, ctx, a1, 1)
-	must(t, caller.HearsNone(ctx, 2*time.Second, tone.Caller(0))) // a stay of under a second does not count as a test call
-	must(t, caller.Hangup(ctx))
-	command(t, ctx, a1, "status", "--skip", "trunk,browsers")
+	finishSetup(t, ctx, a1, in.call(0, "a1"))
 	in.awaitVoters("a1", "a2", "a3")
 	local := []string{"db.example", address.Query().Get("host"), "runuser -u postgres -- psql", "psql '" + database.DSN() + "'"}
 	for host, n := range map[string]*node.Node{"192.0.2.10": a1, "192.0.2.11": a2, "192.0.2.12": a3} {
@@ -152,4 +148,18 @@ func followClusterGuides(t *testing.T, previous string) {
 	r.session("--acknowledge")
 	r.block("tar --extract") // it writes to the package's directory
 	r.finish()
+}
+
+// finishSetup closes the setup checklist, which would be printed with the alarms. Its test call must be billed for a second or more.
+func finishSetup(t *testing.T, ctx context.Context, n *node.Node, caller *baresip.Phone) {
+	entered(t, ctx, n, 1)
+	before, err := caller.Heard()
+	must(t, err)
+	command(t, ctx, n, "status", "--skip", "trunk,browsers")
+	await(t, ctx, "the caller has listened to the room for 2 s", func() (time.Duration, bool) {
+		heard, err := caller.Heard()
+		must(t, err)
+		return heard.Duration(), heard.Duration() > before.Duration()+2*time.Second
+	})
+	must(t, caller.Hangup(ctx))
 }

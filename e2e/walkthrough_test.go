@@ -96,7 +96,8 @@ var (
 	// readOnly commands are repeated until they print the right thing, because a change takes a moment to reach all nodes.
 	readOnly = regexp.MustCompile(`^conclave (\w+ (list|show|ledger|verify)\b|cluster alarms$)`)
 	// varying are the ids, times, versions and counts of packets, which differ from run to run.
-	varying = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\d|\d\d:\d\d(:\d\d)?| 0\.\d+\.\d+\S*|\b[\d.]+m?s\b|\d+ (packets|sent)`)
+	varying = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f-]{27}|\d{4}-\d\d-\d\d|\d\d:\d\d(:\d\d)?| 0\.\d+\.\d+\S*|` +
+		`\b[\d.]+m?s\b|\d+ (packets|sent)`)
 )
 
 // session runs the commands of the next block, a console block, and compares their output with the page's. It returns the output.
