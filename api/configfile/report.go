@@ -47,7 +47,7 @@ func (s *session) compare(before *state, p plan) {
 				old[addressOf(e.object)], old[addressOf(e.replaced)] = e.replaced, nil
 			}
 			if e.generated != "" {
-				s.report.Secrets = append(s.report.Secrets, v1.GeneratedSecret{ConfigurationObject: s.describe(e.object), Value: e.generated})
+				s.report.Secrets = append(s.report.Secrets, v1.GeneratedSecret{ConfigurationObject: s.reported(e.object, e), Value: e.generated})
 			}
 		}
 	}
@@ -76,12 +76,17 @@ func (s *session) note(action string, o *object, e *entry, changes []v1.FieldCha
 	if len(changes) == 0 && (action == changed || o.kind.isSettings()) {
 		return
 	}
+	count(&s.report, action)
+	s.report.Changes = append(s.report.Changes, v1.ConfigurationChange{Action: action, ConfigurationObject: s.reported(o, e), Fields: changes})
+}
+
+// reported is describe, but hides a name that a reference has supplied, such as a webhook's URL.
+func (s *session) reported(o *object, e *entry) v1.ConfigurationObject {
 	described := s.describe(o)
 	if e.sourceOf(o.kind.fields[0].key).text != "" {
 		described.Name = e.hide(described.Name)
 	}
-	count(&s.report, action)
-	s.report.Changes = append(s.report.Changes, v1.ConfigurationChange{Action: action, ConfigurationObject: described, Fields: changes})
+	return described
 }
 
 // fieldChanges compares an object with its old values, or with the defaults if it has not existed.

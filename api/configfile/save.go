@@ -153,7 +153,9 @@ func (s *session) add(e *entry) error {
 	}
 	e.took(first)
 	s.state.add(e.object)
-	s.selected[e.object.id] = s.selected[e.object.id] || k.key == customersKey
+	if k.key == customersKey {
+		s.selected[e.object.id] = true
+	}
 	e.generated = cmp.Or(view.text(k.generated), e.generated)
 	return s.edit(e, slices.DeleteFunc(later, func(f *field) bool { return !s.differs(e, f) }))
 }
