@@ -177,7 +177,7 @@ func (s *Lab) Freeze(_ context.Context, node string, on bool) error {
 	case on:
 		return p.Pause()
 	}
-	return p.Resume()
+	return p.ResumeInBackground()
 }
 
 // Get asks from the node's own namespace.

@@ -56,12 +56,13 @@ type Process struct {
 	client       *http.Client
 	restartDelay time.Duration // see Spec.RestartDelay
 
-	mu     sync.Mutex
-	cmd    *exec.Cmd
-	ended  chan struct{} // closed when cmd has ended; nil before the first start
-	code   int           // its exit code, to be read after ended is closed; -1: a signal
-	paused bool
-	wanted bool // it was started, and not stopped since
+	mu       sync.Mutex
+	cmd      *exec.Cmd
+	ended    chan struct{} // closed when cmd has ended; nil before the first start
+	code     int           // its exit code, to be read after ended is closed; -1: a signal
+	paused   bool
+	pausedAt time.Time
+	wanted   bool // it was started, and not stopped since
 	// starving limits its CPU time; nil: no limit.
 	starving *starving
 }
@@ -205,6 +206,7 @@ func (p *Process) pause(on bool, s syscall.Signal) error {
 	}
 	p.paused = on
 	if on {
+		p.pausedAt = time.Now()
 		return awaitStopped(p.cmd.Process.Pid)
 	}
 	return nil
