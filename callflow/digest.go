@@ -21,6 +21,7 @@ type digestResult struct {
 	accepted  bool
 	malformed bool
 	wrong     bool // the password, or the user is locked out
+	void      bool // a ticket that does not hold
 	detail    string
 	ruling    screening.Ruling
 	challenge []signaling.Header
@@ -60,6 +61,8 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 		if d.ruling.Ignored {
 			d.detail = "too many wrong passwords"
 		}
+	case screening.Void:
+		d.void = true
 	case screening.Malformed:
 		d.malformed = true
 		return d
@@ -97,24 +100,30 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 
 // Login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.
 func (e *Engine) Login(ctx context.Context, from signaling.Origin, method, called string) (store.SIPUser, *signaling.Rejection) {
+	d, rejection := e.login(ctx, from, method, called)
+	if rejection != nil {
+		return store.SIPUser{}, rejection
+	}
+	return d.user, nil
+}
+
+// login is Login with the details of a rejection.
+func (e *Engine) login(ctx context.Context, from signaling.Origin, method, called string) (digestResult, *signaling.Rejection) {
 	unavailable := &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
 	caller := e.callerOf(from, e.Node.Country.Read(called))
 	rules, err := e.rulesFor(ctx, caller)
 	if err != nil {
-		return store.SIPUser{}, unavailable
+		return digestResult{}, unavailable
 	}
 	if action, _ := screening.Decide(rules, caller); !admits(action) {
-		return store.SIPUser{}, &signaling.Rejection{Status: 403}
+		return digestResult{}, &signaling.Rejection{Status: 403}
 	}
 	r := digestRequest(from, method)
 	d, err := e.checkDigest(ctx, r, screening.FromTrusted(rules, caller))
 	if err != nil {
-		return store.SIPUser{}, unavailable
+		return digestResult{}, unavailable
 	}
-	if rejection := e.rejectionOf(d, r.Source); rejection != nil {
-		return store.SIPUser{}, rejection
-	}
-	return d.user, nil
+	return d, e.rejectionOf(d, r.Source)
 }
 
 func digestRequest(from signaling.Origin, method string) screening.Request {

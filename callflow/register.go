@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -71,7 +72,10 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 	e, r := a.engine, a.request
 	rules, caller := e.Directory.Logins.Rules(), e.callerOf(r.Origin, e.Node.Country.Read(r.User))
 	if action, _ := screening.Decide(rules, caller); !admits(action) {
-		return nil, &signaling.Rejection{Status: 403}, a.final
+		if !a.final {
+			return nil, nil, false
+		}
+		return nil, e.rejectRegister(r, digestResult{}, &signaling.Rejection{Status: 403}), true
 	}
 	a.fromTrusted = screening.FromTrusted(rules, caller)
 	request := digestRequest(r.Origin, "REGISTER")
@@ -81,9 +85,10 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 		return nil, nil, false
 	}
 	d := e.judgeDigest(verdict, a.guesser, request.Source)
-	if rejection = e.rejectionOf(d, request.Source); rejection == nil {
-		all, rejection = e.bind(r, d.user, a.customer)
+	if rejection = e.rejectionOf(d, request.Source); rejection != nil {
+		return nil, e.rejectRegister(r, d, rejection), true
 	}
+	all, rejection = e.bind(r, d.user, a.customer)
 	return all, rejection, true
 }
 
@@ -113,22 +118,64 @@ func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]
 	}
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	user, rejection := e.Login(ctx, r.Origin, "REGISTER", r.User)
+	d, rejection := e.login(ctx, r.Origin, "REGISTER", r.User)
 	if rejection != nil {
-		return nil, rejection
+		return nil, e.rejectRegister(r, d, rejection)
 	}
-	account, err := e.accountOf(ctx, user)
+	account, err := e.accountOf(ctx, d.user)
 	if err != nil {
-		return nil, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter}
+		return nil, e.rejectRegister(r, d, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter})
 	}
-	return e.bind(r, user, account.CustomerID)
+	return e.bind(r, d.user, account.CustomerID)
 }
 
 // bind applies the REGISTER of an authenticated user.
 func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.CustomerID) ([]signaling.Registered, *signaling.Rejection) {
 	if user.Username != r.User {
+		e.Registrar.LogRefusal(r, history.Owner{Customer: customer, Key: user.Key()}, history.NameMismatch)
 		warning := "the registered address must match the authenticated user: use sip:" + user.Username + "@HOST"
 		return nil, &signaling.Rejection{Status: 403, Warning: warning}
 	}
 	return e.Registrar.Register(r, user, customer)
+}
+
+// rejectRegister notes a rejection in the history, and returns it. It looks the user up only in memory, because the time that queries
+// take would tell a stranger which names exist.
+func (e *Engine) rejectRegister(r *signaling.Register, d digestResult, rejection *signaling.Rejection) *signaling.Rejection {
+	why, refused := refusalReason(r.User, d, rejection.Status)
+	if !refused {
+		e.Registrar.History.CountChallenge()
+		return rejection
+	}
+	var owner history.Owner
+	if e.Directory.HasLogins() {
+		if user, customer := e.Directory.Logins.User(e.Directory.Realm, r.User); customer != "" {
+			owner = history.Owner{Customer: customer, Key: user.Key()}
+		} else if d.wrong {
+			why = history.UnknownUser
+		}
+	}
+	e.Registrar.LogRefusal(r, owner, why)
+	return rejection
+}
+
+// refusalReason returns false for an ordinary challenge.
+func refusalReason(user string, d digestResult, status int) (_ history.Reason, refused bool) {
+	switch {
+	case status == 403:
+		return history.CallRule, true
+	case status == 503:
+		return history.Unavailable, true
+	case d.malformed:
+		return history.Malformed, true
+	case d.void:
+		return history.SessionEnded, true
+	case !d.wrong:
+		return "", false
+	case d.username != user:
+		return history.NameMismatch, true
+	case d.ruling.Ignored:
+		return history.LockedOut, true
+	}
+	return history.WrongPassword, true
 }

@@ -76,7 +76,8 @@ func usersCommand() *cobra.Command {
 			one := resource[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
 			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
 				userForwarding(c), userSpeedDials(c), addSIPUser(c), resetSIPPassword(c),
-				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removePermanently(c, "Its phones no longer receive calls, "+
+				list, showUser(c, one), userRegistrations(c), userCalls(c, one), putUser(c), editUser(c, one),
+				one.removePermanently(c, "Its phones no longer receive calls, "+
 					"and its settings and messages are deleted. Active calls are not affected."))
 		})
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/server/clustering"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/version"
 )
 
@@ -41,7 +40,7 @@ func (n *Node) newAPI() http.Handler {
 		Files:  n.recordings.Files, Recordings: n.recordings.Services,
 
 		Inviter:     n.calls.Dialer,
-		Phones:      backend.PhoneServices{Registrar: n.calls.Registrar, Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)},
+		Phones:      n.phoneServices(),
 		Switchboard: n.control, BlockWait: accounts.BlockWait,
 		TestCalls: n.tests,
 		Trunks:    n.trunks,

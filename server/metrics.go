@@ -37,6 +37,9 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("sip_transactions", "Server transactions.", func() float64 { return float64(n.sip.Stats().ServerTransactions) })
 	gauge("registrations", "Registered phones of this site.",
 		func() float64 { return float64(n.calls.Registrar.Bindings.Count(n.clock.Now())) })
+	counter("registrations_challenged_total", "REGISTER requests that were asked for credentials, which is no failure.",
+		func() float64 { return float64(n.calls.Registrar.History.Totals().Challenged) })
+	r.MustRegister(registerRefusals{n.calls.Registrar.History.Totals})
 	gauge("subscriptions", "Lamps and other subscriptions that this node serves.",
 		func() float64 { return float64(n.office.Notifier.Count()) })
 	gauge("carrier_problems", "Problems of carriers at this node: marked down, rejecting calls, or not registered.",

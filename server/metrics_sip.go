@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -34,5 +35,19 @@ func (c sipRequests) Collect(ch chan<- prometheus.Metric) {
 	}
 	for reason, n := range s.Dropped {
 		ch <- prometheus.MustNewConstMetric(droppedDesc, prometheus.CounterValue, float64(n), reason)
+	}
+}
+
+// registerRefusals collects the refused REGISTER requests by reason.
+type registerRefusals struct{ totals func() history.Totals }
+
+var refusedDesc = prometheus.NewDesc("conclave_registrations_refused_total",
+	"REGISTER requests that were refused, without ordinary challenges.", []string{"reason"}, nil)
+
+func (registerRefusals) Describe(ch chan<- *prometheus.Desc) { ch <- refusedDesc }
+
+func (c registerRefusals) Collect(ch chan<- prometheus.Metric) {
+	for reason, n := range c.totals().Refused {
+		ch <- prometheus.MustNewConstMetric(refusedDesc, prometheus.CounterValue, float64(n), string(reason))
 	}
 }

@@ -7,11 +7,15 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/server/demo"
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
 // maxCustomerSIPUsers is the most that one query of the store can count.
@@ -40,6 +44,16 @@ func (n *Node) phoneServer() string {
 		}
 	}
 	return own.String()
+}
+
+// phoneServices returns what the API needs for phones.
+func (n *Node) phoneServices() backend.PhoneServices {
+	finder := &history.Finder{Log: n.calls.Registrar.History}
+	if n.cluster != nil {
+		finder.Others = n.cluster.Registrars().Histories
+	}
+	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder,
+		Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}
 }
 
 // loadRegistrations brings back those of the node's last run. Without them it still starts, because phones register again.

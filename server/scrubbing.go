@@ -19,6 +19,7 @@ func (n *Node) scrubbing() scrub.Schedule {
 	}
 	expiry := func() time.Time { return n.clock.Now().UTC().Add(-n.config.Storage.JournalRetention) }
 	add("registrations", func(context.Context) error { n.bindings.Scrub(); return nil })
+	add("history of registrations", func(context.Context) error { n.calls.Registrar.History.Prune(); return nil })
 	add("journal", func(context.Context) error { return n.storage.Journal.Scrub() })
 	add("RADIUS", func(context.Context) error { return n.charging.Scrub() })
 	add("replaced files", func(context.Context) error {

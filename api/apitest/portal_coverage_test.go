@@ -69,7 +69,7 @@ var portalModules = map[string]string{
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
-	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials",
+	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
 		list-call-links revoke-call-link revoke-call-links`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
@@ -98,6 +98,7 @@ var withoutAPage = map[string]string{
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",
 	"a step of a restore, which is done at the command line":    "get-replay hold-replay release-replay",
+	"a search for faults, which is done at the command line":    "list-unknown-registrations",
 	"it reads the whole ledger, and so is for a scheduled task": "audit",
 }
 

@@ -226,7 +226,7 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
 			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
 				op.OperationID != "list-groups",
-			op.OperationID == "get-phone-credentials", op.OperationID == "sign-out",
+			op.OperationID == "get-phone-credentials", op.OperationID == "sign-out", strings.HasSuffix(path, "registrations"),
 			op.OperationID == "call-into-room", op.OperationID == "connect-numbers", op.OperationID == "explain-destination":
 			if named {
 				t.Errorf("%s needs no database: %s", name, body)

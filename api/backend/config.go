@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording/film"
@@ -145,6 +146,7 @@ func (c *Config) CheckRecognition() error {
 
 // PhoneServices reach the phones of SIP users.
 type PhoneServices struct {
-	Registrar Phones // may be nil
+	Registrar Phones          // may be nil
+	History   *history.Finder // may be nil
 	Push      store.PushGateways
 }

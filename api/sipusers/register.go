@@ -7,6 +7,7 @@ import (
 // Register adds the package's operations.
 func Register(s *rest.Server) {
 	registerUsers(s)
+	registerRegistrations(s)
 	registerPushGateways(s)
 	registerUserSettings(s)
 	registerMailboxes(s)

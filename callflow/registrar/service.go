@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -24,6 +25,8 @@ type Sites interface {
 type Service struct {
 	// Bindings are those of this node's site.
 	Bindings Table
+	// History has the requests that this node has answered.
+	History *history.Log
 	// Endpoint is for Send. It is set before the first request.
 	Endpoint *signaling.Endpoint
 	// PushProviders is for signaling.Register.AcceptPush. It is set before the first request, and may be nil.
@@ -37,15 +40,17 @@ type Service struct {
 
 // NewService returns the registrar of a node. sites is nil outside a cluster.
 func NewService(node *call.Node, realm string, sites Sites) *Service {
-	return &Service{node: node, realm: realm, sites: sites}
+	return &Service{History: history.NewLog(node.Place, node.Clock), node: node, realm: realm, sites: sites}
 }
 
 // Register applies the REGISTER of an authenticated user, and returns all of the user's bindings.
 func (s *Service) Register(
 	r *signaling.Register, user store.SIPUser, customer store.CustomerID,
 ) ([]signaling.Registered, *signaling.Rejection) {
+	owner, proof := history.Owner{Customer: customer, Key: user.Key()}, ProofOf(user)
 	if s.PushProviders != nil {
 		if rejection := r.AcceptPush(s.PushProviders); rejection != nil {
+			s.LogRefusal(r, owner, history.Push)
 			return nil, rejection
 		}
 	}
@@ -54,9 +59,11 @@ func (s *Service) Register(
 	r.Agent = call.Readable(r.Agent)
 	switch err := s.Bindings.Register(r, r.Flow(), user, s.node.Place, now); {
 	case errors.Is(err, ErrOvertaken):
+		s.LogRefusal(r, owner, history.OutOfOrder)
 		return nil, &signaling.Rejection{Status: 500, RetryAfter: time.Second}
 	case err != nil:
 		s.node.Logger.Error("registration failed", "user", user.Username, "error", err)
+		s.LogRefusal(r, owner, history.Unavailable)
 		return nil, &signaling.Rejection{Status: 503, RetryAfter: time.Minute}
 	}
 	if s.node.Logger.IsDebug() {
@@ -64,13 +71,16 @@ func (s *Service) Register(
 	}
 	after := s.Bindings.copyOf(make([]Binding, 0, 2), user.Username, now)
 	registration := registrationOf(user, customer, before, after)
+	s.logRemovals(r, owner, proof, before, after)
+	for _, b := range registration.Phones {
+		s.History.Add(owner, b.historyEntry(history.Registered))
+	}
 	r.Answered = func() {
 		for _, watch := range s.watchers {
 			watch(registration)
 		}
 	}
 	var all []signaling.Registered
-	proof := ProofOf(user)
 	for _, b := range after {
 		if b.Proof == proof {
 			all = append(all, signaling.Registered{URI: b.URI, Instance: b.Instance, RegID: b.RegID, Lasts: max(b.Until.Sub(now), time.Second)})

@@ -3,7 +3,6 @@ package clustering
 import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/lease"
-	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/events"
@@ -104,13 +103,11 @@ func (c *Cluster) SharePhones(phones phonerpc.Phones) {
 	c.bindings = &phonerpc.BindingReplicator{Table: phones.Bindings(), Incarnation: c.incarnation, Topology: c.Map, Client: c.client,
 		Clock: c.clock}
 	c.bindings.Serve(c.server, c.bundle)
-	c.registrars().Serve(c.server, phones)
+	c.Registrars().Serve(c.server, phones)
 }
 
 // Registrars reaches the phones that are registered at other nodes.
-func (c *Cluster) Registrars() callflow.Registrars { return c.registrars() }
-
-func (c *Cluster) registrars() phonerpc.Registrars {
+func (c *Cluster) Registrars() phonerpc.Registrars {
 	return phonerpc.Registrars{Topology: c.Map, Client: c.client, Role: c.config.role, Holder: c.holder, Clock: c.clock, Logger: c.logger}
 }
 

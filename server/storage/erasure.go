@@ -4,7 +4,6 @@ import (
 	"path/filepath"
 
 	"github.com/conclave-voice/conclave/api/backend"
-	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/office/personaldata"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store/personal"
@@ -15,11 +14,11 @@ import (
 const ErasuresDir = "erasures"
 
 // OpenPersonalData sets PersonalData, once the other holders of such data exist.
-func (s *System) OpenPersonalData(office *officestate.State, hub *events.Hub) {
+func (s *System) OpenPersonalData(office *officestate.State, events, registrations personal.Holder) {
 	rows := sqlstore.NewPersonalData(s.Store, s.config.Place.Node)
 	s.PersonalData = backend.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
 		Dir: filepath.Join(s.config.DataDir, ErasuresDir), Store: rows,
-		Holders:  []personal.Holder{personaldata.Holder(office), hub.Erase, s.Journal.DeadLetterHolder()},
+		Holders:  []personal.Holder{personaldata.Holder(office), events, registrations, s.Journal.DeadLetterHolder()},
 		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() }, Confirm: s.Failover.Confirm,
 		Clock: s.config.Clock, Logger: s.config.Logger.Named("erasure"),
 	})}

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -29,6 +30,7 @@ import (
 const (
 	methodChanges   = "phones.changes"
 	methodBindings  = "phones.of"
+	methodHistory   = "phones.history"
 	methodRing      = "phones.ring"
 	methodUnring    = "phones.unring"
 	methodUnringWhy = "phones.cancel"
@@ -47,6 +49,7 @@ const (
 // Phones is a node's side of calls to registered phones. PhonesOf returns that of an engine.
 type Phones interface {
 	Bindings() *registrar.Table
+	History(history.Owner) []history.Entry
 	Ring(from store.Place, r outbound.Ringing) error
 	Unring(call store.CallID, why signaling.Reason)
 	Rung(r outbound.Rung) bool
@@ -65,6 +68,8 @@ type enginePhones struct {
 }
 
 func (p enginePhones) Bindings() *registrar.Table { return &p.registrar.Bindings }
+
+func (p enginePhones) History(o history.Owner) []history.Entry { return p.registrar.History.Of(o) }
 
 type unringRequest struct {
 	Call   store.CallID     `json:"Call"`
@@ -93,6 +98,9 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 			}
 		}
 		return all, nil
+	})
+	rpc.Handle(s, methodHistory, func(_ context.Context, _ certs.Identity, owner history.Owner) ([]history.Entry, error) {
+		return phones.History(owner), nil
 	})
 	rpc.Receive(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) error {
 		return phones.Ring(topology.PlaceOf(peer), want)

@@ -9,10 +9,17 @@ import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from '
 import { createCallLink } from './office/calllinks.js';
 import { backTo, customerOf, emptyList, isOperator, mayChange, officeTabs, opensNewForm, tabs, titleFor } from './office/frame.js';
 import { addUser, editUser, removeUser, resetPassword, userPage, userPath } from './office/userform.js';
+import { registrationsPanel } from './registrations.js';
 
 /** @typedef {import('./office/userform.js').User} User */
 /** @typedef {{page: import('../listing.js').Page<User>, customer?: import('./office/frame.js').Customer}} List */
-/** @typedef {{user: User, forwarding?: Record<string, string | boolean>, dials?: {speedDials: Record<string, string>}}} Detail */
+/**
+ * @typedef {object} Detail
+ * @property {User} user
+ * @property {Record<string, string | boolean>} [forwarding]
+ * @property {{speedDials: Record<string, string>}} [dials]
+ * @property {import('./registrations.js').History} [registrations]
+ */
 
 export const every = 3000;
 
@@ -36,8 +43,10 @@ async function loadUser(username, realm) {
   const setting = (/** @type {string} */ name) => get(path('sip-users', username, name)).catch(error => {
     if (error.status !== 404) throw error;
   });
-  const [user, forwarding, dials] = await Promise.all([get(userPath({ username, realm })), setting('forwarding'), setting('speed-dials')]);
-  return { user, forwarding, dials };
+  const [user, forwarding, dials, registrations] = await Promise.all([
+    get(userPath({ username, realm })), setting('forwarding'), setting('speed-dials'), setting('registrations'),
+  ]);
+  return { user, forwarding, dials, registrations };
 }
 
 /** @param {List | Detail} data */
@@ -87,7 +96,7 @@ const phoneColumns = [
 ];
 
 /** @param {Detail} detail */
-function drawUser({ user, forwarding, dials }) {
+function drawUser({ user, forwarding, dials, registrations }) {
   const { username } = user;
   const actions = (/** @type {unknown[]} */ ...buttons) => mayChange() && h('div', { class: 'actions' }, buttons);
   return [
@@ -107,6 +116,7 @@ function drawUser({ user, forwarding, dials }) {
       table('', phoneColumns, user.phones ?? [], ['No phone is registered. Enter the phone settings in a desk phone, or sign in to the ',
         h('a', { href: '/phone/', target: '_blank' }, 'web phone'), '.']),
       actions(button('Reset password', () => resetPassword(user)))),
+    registrations && registrationsPanel(registrations),
     forwarding && panel('Forwarding',
       facts([...conditions.map(([name, label]) => [label, forwarding[name] || 'Off']),
         ['Do not disturb', forwarding.doNotDisturb ? word('On', 'warn') : 'Off']]),
