@@ -67,19 +67,34 @@ func usersCommand() *cobra.Command {
 	return group("users", "Manage SIP users", "A SIP user authenticates with a name and password when a call-handling rule requires "+
 		"it. Its phones can register and be called.",
 		func(c *connection) []*cobra.Command {
-			list := listCommand(c, "List SIP users, and where their phones are registered", "/sip-users", longPages(),
+			one := resource[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
+			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
+				userForwarding(c), userSpeedDials(c), addSIPUser(c), resetSIPPassword(c),
+				listUsers(c), showUser(c, one), userRegistrations(c), userCalls(c, one), putUser(c), editUser(c, one),
+				one.removePermanently(c, "Its phones no longer receive calls, "+
+					"and its settings and messages are deleted. Active calls are not affected."))
+		})
+}
+
+func listUsers(c *connection) *cobra.Command {
+	var customer string
+	cmd := &cobra.Command{Use: "list", Short: "List SIP users, and where their phones are registered", Args: cobra.NoArgs,
+		RunE: c.run(func(t task) error {
+			id, err := t.customer(customer)
+			if err != nil {
+				return err
+			}
+			q := newQuery()
+			q.add("customer", id)
+			return table(t.printer, limited[v1.SIPUser](t, "/sip-users", q, 0),
 				"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION FORWARDING",
 				func(v v1.SIPUser) []any {
 					return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension,
 						forwardingOf(v)}
 				})
-			one := resource[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
-			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
-				userForwarding(c), userSpeedDials(c), addSIPUser(c), resetSIPPassword(c),
-				list, showUser(c, one), userRegistrations(c), userCalls(c, one), putUser(c), editUser(c, one),
-				one.removePermanently(c, "Its phones no longer receive calls, "+
-					"and its settings and messages are deleted. Active calls are not affected."))
-		})
+		})}
+	cmd.Flags().StringVar(&customer, "customer", "", "only SIP users of this `CUSTOMER`: id or name")
+	return cmd
 }
 
 // phonesOf lists the locations of a user's phones in one line.

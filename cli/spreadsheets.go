@@ -24,14 +24,19 @@ func spreadsheets(c *connection, group, kind, what, example string) []*cobra.Com
 }
 
 func exportSheet(c *connection, group, kind, what string) *cobra.Command {
-	raw := false
+	raw, customer := false, ""
 	cmd := &cobra.Command{Use: "export FILE", Short: "Write all " + what + " to a spreadsheet", Args: cobra.ExactArgs(1),
 		Long: `Writes a workbook if the name ends in .xlsx, otherwise CSV; - is standard output. In CSV, a text that a
 spreadsheet would take for a formula, a number or a date is prefixed with an apostrophe, unless --raw is
 given. Import removes the apostrophe.`,
 		Example: fmt.Sprintf("  conclave %[1]s export %[1]s.xlsx", group),
 		RunE: c.run(func(t task) error {
+			id, err := t.customer(customer)
+			if err != nil {
+				return err
+			}
 			q := newQuery()
+			q.add("customer", id)
 			if strings.EqualFold(filepath.Ext(t.args[0]), ".xlsx") {
 				q.Set("format", "xlsx")
 			}
@@ -39,6 +44,9 @@ given. Import removes the apostrophe.`,
 			return writeNew(t.args[0], t.w, func(w io.Writer) error { return t.node.Stream(t, "/spreadsheets/"+kind, q.Values, w) })
 		})}
 	cmd.Flags().BoolVar(&raw, "raw", false, "CSV: write all texts unescaped")
+	if kind != "customers" {
+		cmd.Flags().StringVar(&customer, "customer", "", "only "+what+" of this `CUSTOMER`: id or name")
+	}
 	return cmd
 }
 

@@ -61,6 +61,7 @@ type spreadsheetBackend struct {
 	cluster  references.Cluster
 	drafts   drafts.Drafter
 	resource spreadsheetKind
+	customer string // limits an export; may be empty
 }
 
 func (b spreadsheetBackend) Names(ctx context.Context, ids []string) (map[string]string, error) {
@@ -68,7 +69,7 @@ func (b spreadsheetBackend) Names(ctx context.Context, ids []string) (map[string
 }
 
 func (b spreadsheetBackend) List(ctx context.Context, after string) ([]any, string, error) {
-	return b.resource.list(ctx, after)
+	return b.resource.list(ctx, b.customer, after)
 }
 
 func (b spreadsheetBackend) Draft(ctx context.Context, do func(context.Context, sheets.Draft) error) error {
@@ -144,15 +145,20 @@ func writer[I, O any](handle func(context.Context, *drafts.Draft, *I) (*rest.Rep
 }
 
 // listHandler returns the page of a list that follows a cursor.
-type listHandler func(ctx context.Context, after string) (views []any, next string, err error)
+type listHandler func(ctx context.Context, customer, after string) (views []any, next string, err error)
 
 // lister adapts the handler of a list.
 func lister[I, V any](handle func(context.Context, *I) (*rest.Reply[v1.Page[V]], error)) listHandler {
-	return func(ctx context.Context, after string) ([]any, string, error) {
+	return func(ctx context.Context, customer, after string) ([]any, string, error) {
 		in := new(I)
 		v := reflect.ValueOf(in).Elem()
 		v.FieldByName("After").SetString(after)
 		v.FieldByName("Limit").SetInt(rest.MaxPage)
+		if f := v.FieldByName("Customer"); f.IsValid() {
+			f.SetString(customer)
+		} else if customer != "" {
+			return nil, "", problem.New(http.StatusUnprocessableEntity, "customer: this list has no such filter; leave it out")
+		}
 		out, err := handle(ctx, in)
 		if err != nil {
 			return nil, "", err

@@ -33,7 +33,7 @@ func Register(s *rest.Server) {
 	schemas := s.Huma.OpenAPI().Components.Schemas
 	for _, r := range spreadsheetKinds(s) {
 		name, plural := r.kind.Name, strings.ReplaceAll(r.kind.Name, "-", " ")
-		target := spreadsheetBackend{s.Store, references.ClusterOf(s), drafts.New(s), r}
+		target := spreadsheetBackend{db: s.Store, cluster: references.ClusterOf(s), drafts: drafts.New(s), resource: r}
 		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: backend.AsProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body)}
 		rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/spreadsheets/" + name, ID: "export-" + name, Tag: "Spreadsheets",
@@ -50,14 +50,17 @@ func Register(s *rest.Server) {
 }
 
 type exportRequest struct {
+	rest.Tenant
 	Format string `query:"format" enum:"csv,xlsx" default:"csv"`
 	Raw    bool   `query:"raw" doc:"CSV: do not escape text that looks like a formula, a number or a date with an apostrophe"`
 }
 
 func (h sheetResource) exportSheet(
-	kind sheets.Kind, source sheets.Source,
+	kind sheets.Kind, all spreadsheetBackend,
 ) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
 	return func(ctx context.Context, in *exportRequest) (*huma.StreamResponse, error) {
+		source := all
+		source.customer = in.Customer
 		export, err := backend.Query(ctx, h.database, func(ctx context.Context) (*sheets.Export, error) {
 			return sheets.NewExport(ctx, kind, source)
 		})
