@@ -42,6 +42,7 @@ func TestDashboardsUseExportedMetrics(t *testing.T) {
 	}
 
 	c := startCluster(t, ctx, []string{"a1"})
+	command(t, ctx, c.nodes["a1"], "carriers", "set", "Idle", redirectingCarrier(t, nil))
 	p := phone(t, 0, baresip.Options{})
 	must(t, p.Call(ctx, operatorNumber, c.nodes["a1"].SIP()))
 	must(t, p.SendDigits(ctx, operatorCode+"#"))
@@ -51,6 +52,7 @@ func TestDashboardsUseExportedMetrics(t *testing.T) {
 	for _, late := range []string{"conclave_stay_mos", "conclave_sip_sent_total"} {
 		must(t, c.nodes["a1"].AwaitMetric(ctx, late, nil, func(n float64) bool { return n > 0 }))
 	}
+	must(t, c.nodes["a1"].AwaitMetric(ctx, "conclave_carrier_attempts_total", nil, func(n float64) bool { return n == 0 }))
 	for name, file := range names {
 		family := regexp.MustCompile(`_(bucket|sum|count)$`).ReplaceAllString(name, "")
 		if _, err := c.nodes["a1"].Metric(ctx, family, nil); err != nil {

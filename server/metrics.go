@@ -44,6 +44,7 @@ func (n *Node) metrics() *prometheus.Registry {
 		func() float64 { return float64(n.office.Notifier.Count()) })
 	gauge("carrier_problems", "Problems of carriers at this node: marked down, rejecting calls, or not registered.",
 		func() float64 { return float64(len(n.carrierTracker.Problems())) })
+	r.MustRegister(carrierFigures{n.carrierTracker.AllFigures})
 	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
 	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Node.MOS.Snapshot}, contain.Panics())
 	gauge("setup_waiting", "New calls that wait because the node is busy.", func() float64 { return float64(n.intake.Stats().Waiting) })

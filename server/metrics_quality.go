@@ -12,8 +12,8 @@ type stayGrades struct {
 }
 
 var mosDesc = prometheus.NewDesc("conclave_stay_mos",
-	"Mean opinion score (E-model) of the stays whose calls this node answered, for audio from the caller (inbound) and to the caller "+
-		"(outbound).", []string{"codec", "direction"}, nil)
+	"Histogram of the mean opinion score (E-model) of the stays whose calls this node answered, for audio from the caller (inbound) "+
+		"and to the caller (outbound).", []string{"codec", "direction"}, nil)
 
 func (stayGrades) Describe(ch chan<- *prometheus.Desc) { ch <- mosDesc }
 

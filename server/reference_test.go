@@ -18,7 +18,7 @@ import (
 const metricsIntroduction = "# Metrics\n\n" +
 	"Each node serves these at `/metrics`, beside Go's `go_` and `process_` metrics. " +
 	"Some appear only in a cluster, or with their feature.\n" +
-	"A name that ends in `_total` is a counter, `conclave_stay_mos` is a histogram, and the others are gauges.\n" +
+	"A name that ends in `_total` is a counter. The others are gauges, unless they are described as histograms.\n" +
 	"See also [how to collect them](../operator/operations.md#metrics-and-logs), and the [alerts](alarms.md#prometheus-alerts).\n"
 
 // metricSections assigns each package's metrics to a section of the page.

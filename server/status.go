@@ -2,6 +2,8 @@ package server
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/clusterstatus"
@@ -30,18 +32,28 @@ func (n *Node) status() v1.NodeStatus {
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
 	s.Recordings, s.RecognizerProblem = n.recordings.Status(), n.stt.Recognizer.Problem()
-	s.Carriers, s.Time = carrierHealth(n.carrierTracker.Problems(), n.integrations.Push.Problems()), n.clock.Now().UTC()
+	s.Carriers = carrierHealth(n.carrierTracker.Problems(), lowAnswerRatios(n.carrierTracker.AllFigures()), n.integrations.Push.Problems())
+	s.Time = n.clock.Now().UTC()
 	if n.cluster != nil {
 		n.moving.Describe(&s)
 	}
 	return s
 }
 
-func carrierHealth(problems []trunk.Problem, gateways []push.Problem) *v1.CarrierHealth {
-	if len(problems)+len(gateways) == 0 {
+func lowAnswerRatios(carriers map[string]trunk.Figures) (list []v1.LowAnswerRatio) {
+	for _, name := range slices.Sorted(maps.Keys(carriers)) {
+		if drop := carriers[name].Drop; drop != nil {
+			list = append(list, v1.LowAnswerRatio{Carrier: name, Since: drop.Since.UTC(), Ratio: drop.Ratio, Usual: drop.Usual})
+		}
+	}
+	return list
+}
+
+func carrierHealth(problems []trunk.Problem, low []v1.LowAnswerRatio, gateways []push.Problem) *v1.CarrierHealth {
+	if len(problems)+len(low)+len(gateways) == 0 {
 		return nil
 	}
-	h := &v1.CarrierHealth{Problems: []v1.CarrierProblem{}}
+	h := &v1.CarrierHealth{Problems: []v1.CarrierProblem{}, LowAnswerRatios: low}
 	for _, p := range problems {
 		h.Problems = append(h.Problems, v1.CarrierProblem{Carrier: p.Carrier, Cause: string(p.Cause), Since: p.Since.UTC(), Detail: p.Detail})
 	}

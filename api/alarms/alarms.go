@@ -40,6 +40,7 @@ func Of(list []v1.SiteDetail, others ...v1.Alarm) []v1.Alarm {
 	a.list = append(a.list, overloadAlarms(list)...)
 	a.list = append(a.list, refusedAlarms(list)...)
 	a.list = append(a.list, carrierAlarms(list)...)
+	a.list = append(a.list, answerRatioAlarms(list)...)
 	a.list = append(a.list, pushAlarms(list)...)
 	a.list = append(a.list, clockAlarms(list)...)
 	slices.SortStableFunc(a.list, func(x, y v1.Alarm) int {

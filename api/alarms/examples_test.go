@@ -75,6 +75,8 @@ func examples(t *testing.T) []topic {
 		{"The replay is held", "operator/database-failover.md#roll-back-a-change",
 			append(nodes(refused(v1.StoreHeld)), HoldAlarm(noon, "operator"))},
 		{"Carriers", "operator/carriers.md#alarms", nodes(carrier("down"), carrier("unregistered"), carrier("rejecting"))},
+		{"Answer ratio", "operator/carriers.md#answer-ratio-and-delay",
+			nodes(`"carriers":{"lowAnswerRatios":[{"carrier":"Example","ratio":0.12,"usual":0.6}]}`)},
 		{"Upgrades", "guides/upgrade.md#if-a-node-is-left-behind",
 			append(nodes(`"outdated":true`, peer("old")), OfUpgrade([]gossip.Member{{Site: "munich", Node: "m1"}})...)},
 		{"Encryption between nodes", "operator/operations.md#encryption-between-nodes",

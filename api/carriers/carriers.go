@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -89,6 +90,17 @@ func View(c store.Carrier) v1.Carrier {
 func (h carrierResource) carrierNow(c store.Carrier) v1.Carrier {
 	v, is := View(c), h.health.Condition(c)
 	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.DownSince, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
+	v.State.Figures = figuresView(h.health.Figures(c))
+	return v
+}
+
+func figuresView(f trunk.Figures) v1.CarrierFigures {
+	mean := func(h trunk.Histogram) float64 { return math.Round(100*h.Mean()) / 100 }
+	v := v1.CarrierFigures{Answered: int64(f.Attempts[trunk.Answered]), Failed: int64(f.Attempts[trunk.Failed]),
+		PostDialSeconds: mean(f.PostDialDelay), DurationSeconds: mean(f.Duration), MOS: mean(f.MOS)}
+	for _, n := range f.Attempts {
+		v.Attempts += int64(n)
+	}
 	return v
 }
 

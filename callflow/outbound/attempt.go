@@ -36,8 +36,9 @@ type attempt struct {
 	alerting        alerting
 	status, reports int // the last provisional response that was passed on, and their number
 	delivered       bool
-	mobile          *confirmation // nil unless a user's mobile is called
-	free            func()        // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
+	mobile          *confirmation   // nil unless a user's mobile is called
+	carrier         store.CarrierID // that has answered; empty after a failover
+	free            func()          // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
 // newAttempt returns a call that has the permit's stay, and is in the node's table.
@@ -134,6 +135,10 @@ func (a *attempt) Handle(e call.Event) bool {
 		a.in.OnOutcome, a.in.Joined = nil, nil
 		if joined != nil {
 			joined()
+		}
+	case call.Settling:
+		if a.carrier != "" && e.Quality != nil && e.Quality.Inbound.Known() {
+			a.dialer.config.Carriers.CountMOS(a.carrier, e.Quality.Inbound.MeanMOS)
 		}
 	case call.Closing:
 		if a.free != nil {
@@ -286,7 +291,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		a.mobile.showRinging()
 	}
 	to := trunk.Call{To: c.Row.To, From: c.Row.From, Caller: a.in.shown, Hops: a.in.hops(), MayCall: a.mayFollowCarrier}
-	to.Placed = a.in.Waiting.placed
+	to.Placed, to.Customer = a.in.Waiting.placed, c.Row.CustomerID
 	tries, free := config.Carriers.Dial(ctx, c.Leg, routes, to, a.in.Waiting.ringTime())
 	a.free = free
 	outcome := trunk.Failed
@@ -302,6 +307,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		return false
 	}
 	c.Row.Cause = ""
+	a.carrier = tries[len(tries)-1].CarrierID
 	by := carriageOf(routes, tries[len(tries)-1].Carrier)
 	c.MarkAnswered(c.Leg.Agreement(), func() { c.Charge.Stay.Answered(context.Background(), c.AnsweredAt(), by) })
 	return true

@@ -15,6 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/trunk/answerratio"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -98,6 +99,9 @@ type state struct {
 
 	rejectedCalls, failedRegistrations streak
 	backoff                            time.Duration // after the last REGISTER, if its credentials were refused
+
+	figures Figures
+	answers answerratio.Watch
 }
 
 // NewCarrierHealth returns a CarrierHealth. Call its Run.
@@ -110,7 +114,7 @@ func NewCarrierHealth(b *RouteTable, s Signaling, share Share, clock clockwork.C
 func (d *CarrierHealth) of(c store.Carrier) *state {
 	s := d.states[c.ID]
 	if s == nil {
-		s = &state{}
+		s = &state{figures: newFigures()}
 		d.states[c.ID] = s
 	}
 	return s

@@ -29,6 +29,8 @@ type Leg interface {
 // Call has the called number and the caller ID, both with their country code. An empty From is not shown.
 type Call struct {
 	To, From string
+	// Customer is empty for a test call.
+	Customer store.CustomerID
 	// Caller has the rest of the caller's identity.
 	Caller identity.Presentation
 	Hops   int // Max-Forwards; 0 means the default
@@ -72,8 +74,12 @@ type Try struct {
 	Rang    time.Time // start of the ringing, or zero
 	Ended   time.Time // the attempt
 
-	contacts []signaling.Contact // of a redirect
-	stalled  bool
+	// CarrierID is empty if a limit has prevented the attempt.
+	CarrierID store.CarrierID
+
+	progressed time.Time           // of the first provisional response above 100, or zero
+	contacts   []signaling.Contact // of a redirect
+	stalled    bool
 }
 
 var (
@@ -104,9 +110,13 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 		}
 		t := d.call(ctx, phone, w.Carrier, c)
 		tries = append(tries, t)
+		d.countAttempt(ctx, w.Carrier, c.Customer, t)
 		if t.Outcome == Answered {
 			d.note(w.Carrier, t)
-			return tries, func() { d.release(w.Carrier) }
+			return tries, func() {
+				d.release(w.Carrier)
+				d.countDuration(w.Carrier, clock.Since(t.Ended))
+			}
 		}
 		d.release(w.Carrier)
 		if ctx.Err() != nil { // nobody waits for the carrier any more
@@ -125,7 +135,7 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 
 // try calls by one carrier.
 func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock clockwork.Clock) Try {
-	t := Try{Carrier: carrier.Name, Began: clock.Now()}
+	t := Try{Carrier: carrier.Name, CarrierID: carrier.ID, Began: clock.Now()}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	silent := clock.AfterFunc(SilentTime, func() { cancel(errSilent) })
@@ -146,6 +156,7 @@ func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock cl
 		silent.Stop()
 		if status > 100 {
 			progressed()
+			t.progressed = cmp.Or(t.progressed, clock.Now())
 		}
 		if status == 180 && t.Rang.IsZero() {
 			t.Rang = clock.Now()

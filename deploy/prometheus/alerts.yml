@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: "A carrier is down for {{ $labels.node }}, rejects its calls, or refuses its registration"
           runbook: "conclave cluster alarms names the carrier and the error. conclave carriers test places a call through it."
+      - alert: CarrierAnswerRatioLow
+        expr: max by (carrier) (conclave_carrier_answer_ratio_low) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Far fewer calls through carrier {{ $labels.carrier }} are answered than usual"
+          runbook: "The dashboard of carriers shows how the calls end. conclave carriers test places a call through it."
       - alert: CodesGuessed
         expr: conclave_guessing_strained > 0
         for: 5m

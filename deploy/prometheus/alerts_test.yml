@@ -217,3 +217,18 @@ tests:
               summary: "m2 uses offline credit, or did in the last 5 minutes"
               runbook: "The database did not authorize these stays in time. Callers are refused once an account's offline credit is used up. Check the database and the network to it."
       - {eval_time: 10m, alertname: OfflineCreditInUse}
+
+  - name: two nodes see the answer ratio of one carrier fall
+    interval: 1m
+    input_series:
+      - {series: 'conclave_carrier_answer_ratio_low{node="m1",carrier="Cheap"}', values: "1x10"}
+      - {series: 'conclave_carrier_answer_ratio_low{node="m2",carrier="Cheap"}', values: "1x10"}
+      - {series: 'conclave_carrier_answer_ratio_low{node="m1",carrier="Good"}', values: "0x10"}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: CarrierAnswerRatioLow
+        exp_alerts:
+          - exp_labels: {severity: ticket, carrier: Cheap}
+            exp_annotations:
+              summary: "Far fewer calls through carrier Cheap are answered than usual"
+              runbook: "The dashboard of carriers shows how the calls end. conclave carriers test places a call through it."

@@ -50,6 +50,7 @@ export const draw = ({ carriers, routes, usage }) => [
     ['Audio', audio],
     ['State', state],
     ['Calls', c => c.atOnce ? `${c.state.calls} of ${c.atOnce}` : c.state.calls, 'number nowrap'],
+    ['Answered', ({ state: { figures: f } }) => f && `${number(f.answered)} of ${number(f.attempts)}`, 'number nowrap'],
     ['', c => actions(button('Test', () => testCall(c.name)), button('Edit', () => editCarrier(c.id)),
       button(c.off ? 'Switch on' : 'Switch off', () => use(c, c.off)),
       button('Remove', () => removeObject(c.name, path('carriers', c.id), 'Its routes are removed too. Active calls continue.')))],
