@@ -178,7 +178,7 @@ func bodies(d tenantData) map[string]string {
 	all["export-personal-data"] = all["add-erasure"]
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-retention"], all["edit-customer-retention"] = `{"traceDays":30}`, `{"traceDays":7}`
-	all["apply-configuration"] = fmt.Sprintf(`{"customers":[{"name":%q}]}`, d.customer.Name)
+	all["apply-configuration"] = `{"customers":[]}`
 	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range sheets.Kinds {
 		all["import-"+k.Name] = "name,username,number\nnew,new,4989123\n"
