@@ -279,6 +279,7 @@ func TestRates(t *testing.T) {
 	n.wantChanges(n.diff(sheet(text), prune), "change rates Retail: outgoing +491 per-minute")
 	n.wantProblems(n.diff(sheet("service,prefix,per-minute\noutgoing,1,\noutgoing,2,free\nshort,3,1\nshort,3,2\n")).Errors,
 		"rates.csv:2: .*no per-minute", ":3: per-minute", ":5: .*already in line 4")
+	n.wantProblems(n.diff(sheet("service,per-minute\n"), prune).Errors, "no rates below")
 	if r := n.apply(file("tariffs: [{name: Retail, rates: []}]"), prune); r.Removed != 121 {
 		t.Errorf("%d rates are removed, want 121", r.Removed)
 	}

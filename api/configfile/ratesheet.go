@@ -119,6 +119,9 @@ func headingsOf(row spreadsheet.Row) (keys []string) {
 // rateRows reads a table that begins with its headings.
 func (l *loader) rateRows(list *rateList, path string, table spreadsheet.Table) {
 	keys, head := headingsOf(table.Rows[0]), syntax.Position{File: path, Line: table.Rows[0].Number}
+	if len(table.Rows) == 1 {
+		l.fail(head, "there are no rates below the headings; add them, or write rates: [] in the YAML")
+	}
 	var amounts []int
 	for i, key := range keys {
 		switch m := rateShape.Member(key); {
