@@ -58,7 +58,7 @@ func (r *walkthrough) block(text string) string {
 	return next
 }
 
-// says fails the test if the page's prose no longer has the text.
+// says fails the test if the page's prose lacks the text.
 func (r *walkthrough) says(text string) {
 	r.t.Helper()
 	if !strings.Contains(r.page, text) {

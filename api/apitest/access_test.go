@@ -178,7 +178,7 @@ func bodies(d tenantData) map[string]string {
 	all["export-personal-data"] = all["add-erasure"]
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-retention"], all["edit-customer-retention"] = `{"traceDays":30}`, `{"traceDays":7}`
-	all["apply-configuration"] = `{"customers":[]}`
+	all["apply-configuration"] = fmt.Sprintf(`{"customers":[{"name":%q,"branding":{"name":"From a file"}}]}`, d.customer.Name)
 	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range sheets.Kinds {
 		all["import-"+k.Name] = "name,username,number\nnew,new,4989123\n"
@@ -296,6 +296,9 @@ func TestRoles(t *testing.T) {
 		}
 		if op.OperationID == "block-customer" { // or it would refuse those that come later
 			f.ask("operator", method, strings.Replace(fillIn(path, f.one), "/block", "/unblock", 1), "")
+		}
+		if op.OperationID == "edit-customer" { // a configuration file finds the customer by its name
+			f.ask("operator", method, fillIn(path, f.one), fmt.Sprintf(`{"name":%q}`, f.one.customer.Name))
 		}
 	}
 	if may["operator"] != len(f.operations()) {

@@ -28,10 +28,10 @@ func TestANewTokenWaitsForTheNodesStart(t *testing.T) {
 		SweepVoiceMail:  func() store.Sweep { return nil },
 		Clock:           clockwork.NewRealClock(), Logger: hclog.NewNullLogger(),
 	})
-	defer s.Close()
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer s.Close()
 	secret, err := api.MakeOperatorToken(t.Context(), s.Store, "first", time.Now())
 	if err != nil {
 		t.Fatal(err)
