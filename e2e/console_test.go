@@ -37,6 +37,8 @@ func TestConsole(t *testing.T) {
 	b.Open(n.API() + "/")
 	b.Shows("their phones cannot make emergency calls")
 	b.Click("li[contains(.,'Emergency calls')]", "Skip")
+	b.Shows("Skipped", "are anonymous")
+	b.Click("li[contains(.,'Caller ID')]", "Skip")
 	b.Shows("All is well", "People in conferences", "Demo room", "Drain")
 	picture("cluster")
 	b.Click("main", "local")
