@@ -170,6 +170,21 @@ func TestSecrets(t *testing.T) {
 	n.wantProblems(newNode(t).diff(file(exported)).Errors, "variables: <secret> stands for", "url: <secret>", "url: <secret>")
 }
 
+func TestSecretsInPathsAndScripts(t *testing.T) {
+	n, _ := newOffice(t)
+	files := acme(`webhooks: [{url: "https://example.net/hooks/hidden0123456789abcdefgh"}], applications: [{name: IVR, script: {file: s}}]`)
+	files.Files["s"] = []byte("variables:\n  pin: hidden\n  colour: blue\nhooks: {/: [verb: hangup]}\n")
+	n.apply(files)
+	exported := n.export()
+	if all := fmt.Sprintf("%s", exported.Files); strings.Contains(all, "hidden") || !strings.Contains(all, "example.net/hooks/") {
+		t.Errorf("got %s, want only the secrets concealed", all)
+	}
+	n.wantChanges(n.diff(exported, prune))
+	const script = "scripts/acme-ivr.yaml"
+	exported.Files[script] = []byte(strings.Replace(string(exported.Files[script]), "blue", "red", 1))
+	n.wantProblems(n.diff(exported).Errors, "write a variable there")
+}
+
 func TestATokenHasItsOwnRights(t *testing.T) {
 	operator, report := newOffice(t)
 	n := operator.as(report, "manager")

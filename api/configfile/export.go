@@ -138,7 +138,7 @@ func (x *exporter) stating(o *object) values {
 			x.err = cmp.Or(x.err, x.rates(o, stated))
 		case f.secret, !needed && reflect.DeepEqual(value, implied[f.key]):
 		case f.folder != "":
-			stated[f.key] = x.attach(o, f.folder, f.extension, []byte(value.(string)))
+			stated[f.key] = x.attach(o, f.folder, f.extension, []byte(f.shown(value).(string)))
 		default:
 			stated[f.key] = f.shown(value)
 		}

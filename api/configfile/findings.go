@@ -68,7 +68,7 @@ func (e *entry) hide(message string) string {
 		quoted := strconv.Quote(from.text)
 		for _, form := range []string{from.text, quoted[1 : len(quoted)-1], conceal("", from.text)} {
 			if form != "" && strings.Contains(message, form) {
-				pairs = append(pairs, form, placeholder)
+				pairs = append(pairs, form, secretMark)
 			}
 		}
 	}

@@ -83,7 +83,7 @@ func applicationKind() *kind {
 		list: "list-applications", add: "add-application", edit: "edit-application", remove: "remove-application", generated: "secret",
 		leftOut: map[string]string{"replace-variables": noSetting, "new-secret": noSetting},
 		traits: map[string]traits{
-			"name": named, "account": payer, "script": {folder: "scripts", extension: ".yaml"}, "home-site": {kept: true},
+			"name": named, "account": payer, "script": {folder: "scripts", extension: ".yaml", concealed: true}, "home-site": {kept: true},
 			"variables": {concealed: true}, "url": {concealed: true}, "fallback-url": {concealed: true}, "status-url": {concealed: true},
 		},
 		defaults: fixed(values{"dialect": "conclave"}),

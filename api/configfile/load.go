@@ -197,7 +197,7 @@ func (l *loader) identified(e *entry) bool {
 	for i, key := range e.kind.identity {
 		switch value := e.given[key]; {
 		case value == nil && e.lines[key] != 0: // it has its error
-		case value == placeholder:
+		case value == secretMark:
 			l.fail(e.at, "%s: %s is missing or empty; set it, because it identifies the %s", key, e.sourceOf(key), e.kind.noun)
 		case key == "number" && shortNational.MatchString(e.given.text(key)):
 			l.fail(e.at, "number: %q is too short for a national number; write the whole one, such as +49 30 123456", value)
@@ -308,7 +308,7 @@ func (l *loader) reader(e *entry, f *field) shape.Reader {
 		size := len(l.files.Environment[r.Variable]) + len(l.files.Files[r.Path])
 		if e == nil || size > maxSecret || len(e.sources) >= maxSources || !l.count(at, size) {
 			l.fail(at, "%s cannot supply this value; an entry may have %d references of %d KiB, and a rate none", r, maxSources, maxSecret>>10)
-			return placeholder
+			return secretMark
 		}
 		text := cmp.Or(l.files.Environment[r.Variable], strings.TrimPrefix(string(l.files.Files[r.Path]), "\uFEFF"))
 		text = strings.TrimRight(text, "\r\n")
@@ -316,7 +316,7 @@ func (l *loader) reader(e *entry, f *field) shape.Reader {
 			l.fail(at, "%s is not in UTF-8; save it as UTF-8", r)
 		}
 		e.sources = append(e.sources, source{r, f.key, text})
-		return cmp.Or(text, placeholder)
+		return cmp.Or(text, secretMark)
 	}}
 }
 

@@ -26,8 +26,10 @@ func (s *session) want(e *entry) error {
 		case !given && stored != nil && (f.kept || f.required || f.pruned || e.lines[f.key] != 0):
 			e.wanted[f.key] = stored[f.key]
 		case !given:
-		case f.secret && value == placeholder && stored != nil:
-		case f.folder != "" && value != placeholder:
+		case f.secret && value == secretMark && stored != nil:
+		case f.folder != "" && value == f.shown(stored[f.key]):
+			e.wanted[f.key] = stored[f.key]
+		case f.folder != "" && !(f.concealed && strings.Contains(e.given.text(f.key), secretMark)):
 			e.wanted[f.key] = value
 		default:
 			var known bool
@@ -73,18 +75,21 @@ func (e *entry) lacks(f *field) error {
 
 func (e *entry) lacksSecret(f *field) error {
 	for _, from := range e.sources {
-		if from.key == f.key && from.text == "" {
+		if from.key == f.key && from.text == "" && (f.folder == "" || from.Variable != "") {
 			return refuse(f, "%s is missing or empty, and there is no value to keep; set it", from)
 		}
 	}
-	return refuse(f, "%s stands for a stored secret, and there is none; give the whole value as {env: NAME} or {file: PATH}", placeholder)
+	if f.folder != "" {
+		return refuse(f, "a new or changed script cannot have %s; write a variable there, and set it under variables by {env: NAME}", secretMark)
+	}
+	return refuse(f, "%s stands for a stored secret, and there is none; give the whole value as {env: NAME} or {file: PATH}", secretMark)
 }
 
 // differs reports whether a field of an entry's object must change.
 func (s *session) differs(e *entry, f *field) bool {
 	value, given := e.given[f.key]
 	switch {
-	case f.secret && (!given || value == placeholder):
+	case f.secret && (!given || value == secretMark):
 		return false
 	case f.matches != nil:
 		s.comparedSecret = s.comparedSecret || f.secret
