@@ -58,7 +58,7 @@ var core = []string{
 	"callflow/dialplan", "callflow/dialplan/routing", "callflow/dialplan/identity", "office/mailbox/menu",
 	"billing/rating", "billing/ending", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "internal/schedule",
 	"store/revision", "store/losses", "callflow/rights", "callflow/peermedia/negotiation", "callflow/call/ownership",
-	"callflow/standby/siteloss", "internal/nearest", "callflow/trunk/answerratio",
+	"callflow/standby/siteloss", "internal/nearest", "callflow/trunk/answerratio", "api/traces/verdict",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
 	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth", "media/video/frame",
 }

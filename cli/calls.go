@@ -1,12 +1,11 @@
 package cli
 
 import (
-	"fmt"
 	"iter"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -21,11 +20,12 @@ func listCalls(c *connection) *cobra.Command {
 	var span period
 	var limit int
 	var newest bool
-	var number, room, outcome, customer string
-	cmd := &cobra.Command{Use: "list", Short: "List calls by start time, or search them", Args: cobra.NoArgs,
-		Long: `Lists calls, the oldest first. With --number, --room or --outcome it searches, and lists the
-newest first.`,
+	var number, room, outcome, customer, user, callID string
+	cmd := &cobra.Command{Use: "list [USER|NUMBER|CALL-ID]", Short: "List calls by start time, or search them", Args: cobra.MaximumNArgs(1),
+		Long: `Lists the legs of calls, the oldest first. With an argument or with --user, --number, --call-id,
+--room or --outcome it searches, and lists the newest first.`,
 		Example: `  conclave calls list --newest --limit 20
+  conclave calls list alice --outcome failed
   conclave calls list --number "089 123456" --from 2026-03-01
   conclave calls list --number 2637 --outcome failed    # numbers with these digits, such as the last
   conclave calls list --room Weekly --outcome lost
@@ -38,10 +38,14 @@ newest first.`,
 			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
+			search := strings.Join(t.args, "")
+			q.add("search", search)
+			q.add("user", user)
+			q.add("sipCallId", callID)
 			q.add("number", number)
 			q.add("room", room)
 			q.add("outcome", outcome)
-			if newest || number+room+outcome != "" && !t.cmd.Flags().Changed("newest") {
+			if newest || search+user+callID+number+room+outcome != "" && !t.cmd.Flags().Changed("newest") {
 				q.add("newest", "true")
 			}
 			return callTable(t, limited[v1.Call](t, "/calls", q, limit))
@@ -49,6 +53,8 @@ newest first.`,
 	span.flags(cmd)
 	f := cmd.Flags()
 	f.StringVar(&number, "number", "", "only calls from or to this `NUMBER`, in any notation, or a part of it; for a SIP user, its name")
+	f.StringVar(&user, "user", "", "only calls from or to this SIP `USER`, also the refused ones")
+	f.StringVar(&callID, "call-id", "", "only legs with this SIP `CALL-ID`")
 	f.StringVar(&room, "room", "", "only calls that were in this `ROOM`: name or id")
 	f.StringVar(&outcome, "outcome", "", "only calls with this outcome: a `CAUSE` as the list shows it, a SIP status such as 486 or "+
 		"5xx, failed, or in-progress")
@@ -62,28 +68,4 @@ func callTable(t task, calls iter.Seq2[v1.Call, error]) error {
 	return table(t.printer, calls, "ID FROM TO SOURCE STARTED ANSWERED ENDED STATUS CAUSE", func(v v1.Call) []any {
 		return []any{v.ID, v.From, v.To, v.Source, v.StartedAt, v.AnsweredAt, v.EndedAt, orNone(v.SIPStatus), v.Cause}
 	})
-}
-
-func showCall(c *connection) *cobra.Command {
-	var sip bool
-	cmd := &cobra.Command{Use: "show ID", Short: "Show each step of a call, or its SIP messages", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			v, err := client.Get[v1.CallTrace](t, t.node, client.Path("calls", t.args[0]), nil)
-			if err != nil {
-				return err
-			}
-			if err := t.one(v); err != nil || t.json {
-				return err
-			}
-			fmt.Fprintln(t.w)
-			if sip {
-				drawLadder(t.w, v.Ladder)
-				return nil
-			}
-			return table(t.printer, each(v.Steps), "AT STEP OUTCOME DETAIL", func(s v1.CallStep) []any {
-				return []any{s.At, s.Step, s.Outcome, s.Detail}
-			})
-		})}
-	cmd.Flags().BoolVar(&sip, "sip", false, "draw its SIP messages as a ladder diagram")
-	return cmd
 }

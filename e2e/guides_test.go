@@ -24,7 +24,7 @@ func readGuide(t *testing.T, name string, n *node.Node, replacements ...string) 
 	return r
 }
 
-// The second guide continues the first. Softphones play the carrier's gateway and the company's phone.
+// Each guide continues the one before. Softphones play the carrier's gateway and the company's phone.
 func TestGuidesToCarrierAndCompany(t *testing.T) {
 	t.Parallel()
 	program, data := node.Program(t), t.TempDir()
@@ -79,6 +79,10 @@ func TestGuidesToCarrierAndCompany(t *testing.T) {
 	must(t, alice.Hangup(ctx))
 	r.session("accounts ledger")
 	r.session("people add")
+	r.finish()
+
+	r = readGuide(t, "find-a-call", n, addresses...)
+	r.session("calls show alice")
 	r.finish()
 }
 

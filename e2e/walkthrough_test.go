@@ -125,6 +125,7 @@ func (r *walkthrough) session(text string) (all string) {
 }
 
 // sameOutput ignores the width of columns and the varying values. On the page, … stands for one word, or as a line for any lines.
+// …… stands for the rest of a line.
 func sameOutput(got, shown string) bool {
 	plain := func(text string) (lines string) {
 		for line := range strings.Lines(varying.ReplaceAllString(text, " * ")) {
@@ -132,7 +133,7 @@ func sameOutput(got, shown string) bool {
 		}
 		return lines
 	}
-	pattern := strings.NewReplacer("\n…", `(\n.*)+`, "…", `\S+`).Replace(regexp.QuoteMeta(plain(shown)))
+	pattern := strings.NewReplacer("\n…", `(\n.*)+`, "……", `.+`, "…", `\S+`).Replace(regexp.QuoteMeta(plain(shown)))
 	return regexp.MustCompile("^" + pattern + "$").MatchString(plain(got))
 }
 

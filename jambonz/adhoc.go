@@ -55,6 +55,7 @@ func (a adHoc) create(ctx context.Context, bridged bool) (conference.Spec, error
 	}
 	room := control.RoomOf(c.Payer.Customer, owner, "", c.Node.Place.Site)
 	room.Name, room.Opener, room.AfterCut = cmp.Or(want.Name, "Conference of "+c.PublicName()), c.Row.ID, store.AfterCutBridge
+	room.Root = c.Root()
 	room.Billed, room.Prompts, room.Music = true, want.Prompts, want.Prompts.Music != ""
 	if want.Prompts.Join != "" {
 		room.EntrySound = store.SoundTone

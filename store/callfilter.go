@@ -10,7 +10,11 @@ type CallFilter struct {
 	// ByOperator lets Number match withheld numbers, even in one customer's scope.
 	ByOperator bool
 	// User selects the calls of a SIP user's phones. Records without Call.User are found by its name.
-	User   *SIPUser
+	User *SIPUser
+	// Involving also selects the calls that have not reached such a phone: those to the user, and the refused ones in its name.
+	Involving *OwnedUser
+	// Key is a leg's id, a root id, or the SIP Call-ID of any of a leg's dialogs.
+	Key    string
 	Room   RoomID // that the caller was in
 	Causes []ReleaseCause
 	Status StatusRange // of the final response to the INVITE

@@ -219,6 +219,10 @@ type Call struct {
 	Guest bool `json:"Guest,omitzero"`
 	// User is the SIPUser.Key of the phone that calls or is called, or NoUser. Records of earlier releases have neither.
 	User string `json:"User,omitempty"`
+	// Root is zero for an inbound leg that begins a call, and in records of 0.2.0 and earlier.
+	Root Root `json:"Root,omitzero"`
+	// FromCarrier is set if a trusted network has delivered the call. Only operators may read its address.
+	FromCarrier bool `json:"FromCarrier,omitzero"`
 }
 
 // NoUser is the Call.User of a call without a SIP user's phone. No user has that name.
@@ -239,7 +243,7 @@ func (s Scope) ShownNumber(number string, concealed bool) string {
 // Secrets and access codes are never in Detail.
 type CallStep struct {
 	CallID  CallID
-	Seq     int64 // 1, 2, 3 … within the call
+	Seq     int64 // 1, 2, 3 … within the call; a step outside that order has its time in µs
 	At      time.Time
 	Step    string // "invite", "rule", "digest", "number", "answer", "code", "authorize", "join", …
 	Outcome string // "ok", "refused", "wrong", …
@@ -394,8 +398,9 @@ type XDRFilter struct {
 	AccountID AccountID
 	RoomID    RoomID
 	From, To  time.Time // EndedAt in [From, To)
-	// ConferenceID has no index: narrow the search by the other fields too.
+	// ConferenceID and Calls have no index: narrow the search by the other fields too. Only ListXDRs reads Calls.
 	ConferenceID ConferenceID
+	Calls        []CallID
 }
 
 // UsageSum is the total of several stays.

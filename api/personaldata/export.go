@@ -30,7 +30,6 @@ import (
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/office/personaldata"
 	"github.com/conclave-voice/conclave/replication/officestate"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
 )
@@ -154,7 +153,7 @@ func (a *personalArchive) record(ctx context.Context, name string, record any) e
 	case store.Call:
 		return a.line(name, traces.CallView(traces.ShownCall(outsider.Scope, a.withoutOthers(r))))
 	case personal.Step:
-		if r.Step == ladder.Step { // it has only the addresses of nodes and carriers to add
+		if !traces.IsForPeople(r.CallStep) { // it has only technical figures, and the addresses of nodes and carriers, to add
 			return nil
 		}
 		return a.line(name, map[string]any{"callId": r.CallID, "at": r.At, "step": r.Step, "outcome": r.Outcome,

@@ -6,16 +6,18 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // The details of these trace steps are for operators alone.
 var (
 	// originSteps are the trace steps that reveal the caller's identity or address.
-	originSteps = []string{"invite", "caller", "digest", "ims", "comeback", "replaces", "bye"}
+	originSteps = []string{"invite", "rule", "caller", "digest", "ims", "comeback", "replaces", "bye"}
 	// routeSteps name the operator's carriers and their addresses.
-	routeSteps = []string{"reroute", "ims"}
+	routeSteps = []string{"reroute", "ims", "invite", "rule", "replaces", "bye"}
 )
 
 // hidesOrigin reports whether a reader may not learn where a call's remote party is.
@@ -23,10 +25,30 @@ func hidesOrigin(reader store.Scope, c store.Call) bool {
 	return reader.CustomerID != "" && c.Guest || reader.ShownNumber("", c.Concealed) != ""
 }
 
-// hidesRoute reports whether a reader may not learn the carrier by which a call has gone.
+// hidesRoute reports whether a reader may not learn the carrier by which a call has come or gone.
 func hidesRoute(reader store.Scope, c store.Call) bool {
-	toNumber := len(c.To) > store.MaxExtension && strings.Trim(c.To, "0123456789") == ""
-	return reader.CustomerID != "" && c.Direction == call.Outbound && toNumber && !fault.Planted(fault.CarrierTraced)
+	return reader.CustomerID != "" && (c.FromCarrier || isToNumber(c)) && !fault.Planted(fault.CarrierTraced)
+}
+
+// isToNumber includes short numbers, such as 112, which only the record's user tells from extensions.
+func isToNumber(c store.Call) bool {
+	return c.Direction == call.Outbound && strings.Trim(c.To, "0123456789") == "" && (len(c.To) > store.MaxExtension || c.User == store.NoUser)
+}
+
+// hidesPeer reports whether a reader may not learn the addresses and the words of a leg's SIP peer.
+func hidesPeer(reader store.Scope, c store.Call) bool {
+	return hidesOrigin(reader, c) || hidesRoute(reader, c)
+}
+
+// withoutHost cuts the sender's host off a Call-ID (RFC 3261 section 8.1.1.4).
+func withoutHost(sipCallID string) string {
+	local, _, _ := strings.Cut(sipCallID, "@")
+	return ipAddress.ReplaceAllString(local, "")
+}
+
+// IsForPeople reports whether a step is shown as such. The others hold the ladder, the audio's figures and search keys.
+func IsForPeople(s store.CallStep) bool {
+	return s.Step != ladder.Step && s.Step != mediastats.Step && s.Step != store.KeyStep
 }
 
 // ShownCall returns a call's record as a reader may see it.
@@ -34,7 +56,7 @@ func ShownCall(reader store.Scope, c store.Call) store.Call {
 	if hidesOrigin(reader, c) { // a Call-ID often has the sender's address or number
 		c.Source, c.SIPCallID = "", ""
 	} else if hidesRoute(reader, c) {
-		c.Source = ""
+		c.Source, c.SIPCallID = "", withoutHost(c.SIPCallID)
 	}
 	if c.Direction == call.Outbound {
 		c.To = reader.ShownNumber(c.To, c.Concealed)

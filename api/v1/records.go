@@ -24,6 +24,7 @@ type Call struct {
 	SIPStatus  int       `json:"sipStatus,omitempty" doc:"Status of the final response to the INVITE"`
 	Cause      string    `json:"cause,omitempty"`
 	Q850       int       `json:"q850,omitempty" doc:"Q.850 cause in the Reason header that ended the call or its other leg" example:"17"`
+	RootID     string    `json:"rootId,omitempty" doc:"The id that all legs of a call share; usually that of the first"`
 }
 
 // CallTrace is a call with each of its steps.
@@ -31,6 +32,7 @@ type CallTrace struct {
 	Call
 	Steps []CallStep `json:"steps" nullable:"false"`
 	Ladder
+	Story *CallStory `json:"story,omitempty" doc:"The whole call that this leg belongs to. Absent until the leg is recorded"`
 }
 
 // Ladder has the SIP messages of a call, of which a diagram is drawn: a column for each party, from left to right,
@@ -45,7 +47,7 @@ type Ladder struct {
 type SIPParty struct {
 	Name    string `json:"name" example:"caller"`
 	Kind    string `json:"kind" enum:"caller,node,carrier,telephone"`
-	Address string `json:"address,omitempty" doc:"A customer sees only the address of its own caller"`
+	Address string `json:"address,omitempty" doc:"A customer sees only the addresses of its own phones and callers"`
 }
 
 // SIPMessage is one message of a Ladder.

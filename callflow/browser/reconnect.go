@@ -9,7 +9,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/internal/pacing"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -141,7 +140,7 @@ func (p *page) accept(r reconnect) error {
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
-	c.FollowDialog(r.in.CallID(), ladder.Peer{Kind: ladder.Caller})
+	c.ContinueInDialog(r.in.CallID())
 	if err := c.Leg.Replace(r.ctx, r.in, func(old *signaling.Dialog) { old.Abandon() }); err != nil {
 		c.Step("comeback", call.Failed, err.Error())
 		return err

@@ -90,6 +90,7 @@ func (c *Call) MarkAnswered(detail string, beginStay func()) {
 	c.answeredAt = c.Now()
 	c.Row.AnsweredAt, c.Row.SIPStatus = c.answeredAt, 200
 	c.updateActivity()
+	c.beginReception()
 	c.Step("answer", OK, detail)
 	c.Flush()
 	if beginStay != nil {

@@ -39,6 +39,7 @@ type Call struct {
 	app          App
 	otherLeg     store.Ending           // see PassOn
 	parts        atomic.Pointer[[]Part] // the newest first; copied on write
+	reception    reception
 	state        state
 	stopHandled  bool
 	listed       bool          // in Node.Calls, and guarded by its lock
@@ -55,7 +56,8 @@ func (n *Node) NewCall(row store.Call) *Call {
 	c.Audio.call, c.Charge.call, c.Failover.call, c.Failover.ringing.call = c, c, c, c
 	c.Failover.handover.call, c.Failover.site.call, c.Failover.answering.call = c, c, c
 	c.parts.Store(&[]Part{})
-	c.trace.messages = n.Tracing.Messages.Claim(row.SIPCallID, ladder.Peer{Kind: ladder.Caller})
+	c.trace.messages = n.Tracing.Messages.Claim(row.SIPCallID, c.remotePeer())
+	c.Inherit(row.Root)
 	legs := n.Legs
 	legs.Dial = c.trace.messages.Dials(c.Failover.ringing.dials(c.recordsCause(c.emitsResponses(legs.Dial))), ladder.Carrier)
 	c.Leg = leg.New(legs, legEvents{c})

@@ -2,6 +2,7 @@ package call
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -16,7 +17,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/registry"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -168,6 +168,9 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 		Standing: Standing{c.Party.Login, c.Party.Emergency.WithoutLocation()},
 		Run:      n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(), Gaps: c.Charge.saveGaps(now),
 	}
+	if c.Outgoing() { // the dialog has it. With it, a node of 0.2.0 would show the callee's address to the customer as its caller's.
+		s.Call.SIPCallID = ""
+	}
 	if n.Replication.Began != nil {
 		began, _ := n.Replication.Began(n.Place, n.Incarnation)
 		s.Uptime = now.Sub(began)
@@ -215,7 +218,9 @@ func (r Replication) signs(s *Snapshot) ending.Signs {
 
 // Restore recreates a call of another node. Restore its parts and its application, and then call Failover.Resume.
 func (n *Node) Restore(cp *Checkpoint) *Call {
-	c := n.Continue(cp.Call, cp.Steps)
+	row := cp.Call
+	row.SIPCallID = cmp.Or(row.SIPCallID, cp.sipCallID())
+	c := n.Continue(row, cp.Steps)
 	c.Target, c.Party = cp.Target, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
 		Login: cp.Standing.Login, Emergency: cp.Standing.Emergency,
@@ -233,9 +238,6 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	c.Charge.restoreGaps(&cp.Snapshot)
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
-	}
-	if cp.Call.SIPCallID == "" { // the record of an outbound call has none
-		c.FollowDialog(cp.sipCallID(), ladder.Peer{Kind: ladder.Phone})
 	}
 	return c
 }

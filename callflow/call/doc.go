@@ -32,6 +32,7 @@
 //	app.go, event.go         the interface of call handlers, and their events
 //	node.go                  state shared by the calls of a node; table.go lists them, tasks.go owns their goroutines
 //	base.go, trace.go        the leg and the trace, also for calls from other nodes
+//	root.go, reception.go    the trace's links to the other legs of the call, and its reports on the audio
 //	call.go, party.go        a call, and the identity of its remote party
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video

@@ -122,6 +122,7 @@ func (c legEvents) Tick() {
 	}
 	c.Failover.step(ownership.EndpointTick{TurnBegan: now})
 	c.confirmActivity()
+	c.checkReception(now)
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}

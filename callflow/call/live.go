@@ -16,6 +16,7 @@ func (c *Call) Live() *callinfo.Call { return c.live.Load() }
 // Flush writes the trace so far and publishes the call. Call it at milestones, not after each step.
 func (c *Call) Flush() {
 	c.Row.Concealed, c.Row.User = c.concealed(), cmp.Or(c.Row.User, store.NoUser)
+	c.Row.FromCarrier = c.Row.FromCarrier || c.isFromCarrier()
 	c.trace.write(c.Node, c.Row)
 	c.Publish()
 }
@@ -61,7 +62,7 @@ func (c *Call) view() *callinfo.Call {
 	row := &c.Row
 	v := &callinfo.Call{
 		ID: row.ID, Known: row.ID, Direction: row.Direction, From: row.From, To: row.To, Name: c.Party.Name, SIPCallID: row.SIPCallID,
-		Verstat:  c.Party.Verstat,
+		Verstat: c.Party.Verstat, Root: row.Root,
 		Customer: cmp.Or(row.CustomerID, c.Payer.Customer, c.Target.CustomerID),
 		Account:  cmp.Or(c.Payer.Account, c.Target.Forwarding.AccountID),
 		Status:   callinfo.Ringing, SIPStatus: row.SIPStatus, StartedAt: row.StartedAt, AnsweredAt: row.AnsweredAt.UTC(), Node: row.Node,

@@ -24,3 +24,8 @@ func (c *Call) concealed() bool {
 	// A customer must not unmask its callers by passing them on to a number that shows them.
 	return c.Row.Withheld && !own && (!c.Target.ShowsWithheld || c.Peer().Internal)
 }
+
+// isFromCarrier is for store.Call.FromCarrier. A user's phone may be in a trusted network too.
+func (c *Call) isFromCarrier() bool {
+	return !c.Outgoing() && c.Party.Trusted && c.Party.User == "" && c.Row.User == store.NoUser
+}

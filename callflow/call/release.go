@@ -41,6 +41,7 @@ func (c *Call) hangUp() {
 	c.state = ended
 	c.withdrawActivity()
 	c.Charge.Settle(c.Now(), c.Row.Cause)
+	c.reportReception() // the wait for the BYE's response must not look like silence
 	c.disconnect()
 }
 
@@ -60,6 +61,7 @@ func (c *Call) Close() {
 	defer c.Node.Calls.remove(c) // even after a panic
 	defer c.Failover.site.close()
 	c.withdrawActivity()
+	_ = c.Contain(c.reportReception)
 	c.Leg.Stop()
 	c.broadcast(Closing{})
 	c.Leg.Close()
@@ -75,6 +77,7 @@ func (c *Call) complete() {
 		c.Log().Info("call is left to another node")
 		c.trace.span.Leave(c.Now())
 		c.trace.messages.Close()
+		c.writeNotes(true)
 		return
 	}
 	c.Failover.discard()

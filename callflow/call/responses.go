@@ -16,6 +16,7 @@ import (
 func (c *Call) emitsResponses(dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		r.CallID = cmp.Or(r.CallID, rand.Text())
+		c.recordDialog(r.CallID)
 		emit := func(status int, phrase string, media bool) {
 			c.Emit(Responded{callinfo.Response{SIPCallID: r.CallID, Status: status, Phrase: Readable(phrase), Media: media}})
 		}

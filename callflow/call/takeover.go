@@ -3,6 +3,8 @@ package call
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -149,6 +151,7 @@ func (t *takeover) reached() {
 		c.Failover.resumeStays(s, t.began)
 	}
 	c.Charge.takenOver()
+	c.beginReception()
 	c.Step("take-over", OK, "from node "+s.Call.Node.Node)
 	c.Flush()
 	c.Leg.Attach()
@@ -173,7 +176,7 @@ func (t *takeover) unreached(hungUp bool) {
 		c.Row.Cause = store.CauseHangup
 		c.Step("take-over", Failed, "the caller has hung up")
 	} else {
-		c.Step("take-over", Failed, "the caller cannot be reached")
+		c.Step("take-over", Failed, t.refusal()+" after the loss of node "+s.Call.Node.Node)
 		defer t.sendBye()
 	}
 	// If that node failed before this one started, only its own journal knows how long the stay lasted, and its next run settles it.
@@ -186,6 +189,14 @@ func (t *takeover) unreached(hungUp bool) {
 	for _, stay := range s.stays() {
 		c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, e))
 	}
+}
+
+// refusal describes the result of the last re-INVITE for the trace.
+func (t *takeover) refusal() string {
+	if refused, is := errors.AsType[*signaling.StatusError](t.err); is {
+		return fmt.Sprintf("the endpoint refused the re-INVITE with %d", refused.Status)
+	}
+	return "the endpoint did not accept a re-INVITE"
 }
 
 // stays needs a Stay.

@@ -2,6 +2,7 @@ package call
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,12 +24,14 @@ const (
 
 // trace has the steps of a call, each with its time and outcome.
 type trace struct {
-	steps    []store.CallStep // not written yet
-	queued   *traceWrite      // the last write, or nil
-	seq      int64
-	span     *tracing.Trail // nil without OpenTelemetry
-	messages *ladder.Log    // nil if this node does not keep the SIP messages
-	logArgs  atomic.Pointer[[]any]
+	steps     []store.CallStep // not written yet
+	queued    *traceWrite      // the last write, or nil
+	seq       int64
+	noted     int64          // the number of the last note
+	connected store.CallID   // see Call.ConnectTo
+	span      *tracing.Trail // nil without OpenTelemetry
+	messages  *ladder.Log    // nil if this node does not keep the SIP messages
+	logArgs   atomic.Pointer[[]any]
 }
 
 // Log returns a logger that names the call. It is made on demand, because most calls log nothing. Any goroutine may call it.
@@ -52,6 +55,34 @@ func (b *Base) Step(step, outcome, detail string) {
 	t.span.Step(s)
 	if b.Node.Logger.IsDebug() {
 		b.Log().Debug("call step", "step", step, "outcome", outcome, "detail", detail)
+	}
+}
+
+// note adds a step for programs, which is numbered by its time. So it needs no checkpoint, and cannot take the number of a step of the
+// call's next node. It costs a row in the database, so it is for rare events.
+func (b *Base) note(step, outcome, detail string) {
+	t, now := &b.trace, b.Now()
+	t.noted = max(t.noted+1, now.UnixMicro())
+	t.steps = append(t.steps, store.CallStep{CallID: b.Row.ID, Seq: t.noted, At: now, Step: step, Outcome: outcome, Detail: detail})
+}
+
+// writeNotes writes the notes and the new SIP messages without the record, which may be another node's by now.
+func (b *Base) writeNotes(last bool) {
+	t, n := &b.trace, b.Node
+	if detail := t.messages.Take(last); detail != "" {
+		b.note(ladder.Step, OK, detail)
+	}
+	var notes []store.CallStep
+	t.steps = slices.DeleteFunc(t.steps, func(s store.CallStep) bool {
+		if s.Seq > t.seq {
+			notes = append(notes, s)
+		}
+		return s.Seq > t.seq
+	})
+	if len(notes) > 0 && t.queued != nil { // steps without a record would never expire
+		n.Write(outbox.Write{What: "notes of call " + string(b.Row.ID), Do: func(ctx context.Context) error {
+			return n.Tracing.Store.AppendCallSteps(ctx, notes)
+		}})
 	}
 }
 

@@ -33,6 +33,7 @@ type Call struct {
 	Name        string              `json:"Name,omitempty"`    // of the caller
 	Verstat     string              `json:"Verstat,omitempty"` // the STIR/SHAKEN verdict about the caller's number
 	SIPCallID   string              `json:"SIPCallID"`
+	Root        store.Root          `json:"Root,omitzero"` // as in store.Call
 	Status      Status              `json:"Status"`
 	SIPStatus   int                 `json:"SIPStatus"`
 	Cause       store.ReleaseCause  `json:"Cause,omitempty"`

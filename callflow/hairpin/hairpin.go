@@ -32,6 +32,7 @@ type Service struct {
 // invitation is the data that an outbound call passes to its inbound call, besides the SDP.
 type invitation struct {
 	from     store.CallID
+	root     store.Root
 	payer    store.AccountID
 	customer store.CustomerID
 	to       dialplan.Target
@@ -58,7 +59,7 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	c.Row.Transport = strings.ToLower(signaling.Internal)
 	e := s.attach(c)
 	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, customer: c.Row.CustomerID, to: to, caller: caller, hops: hops}
-	in.codecs = offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
+	in.root, in.codecs = c.Root(), offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
 	e.callerCodecs, in.invites = in.codecs, conference.InvitesToConference(*member.Of(c).Room())
 	if to.Handler.Application != store.ApplicationForward { // only a phone is likely to take the caller's codec
 		c.Leg.Codecs().Prefer("")
@@ -84,6 +85,7 @@ func (s *Service) Admit(c *call.Call, invite *signaling.Invite) *call.Rejection 
 	if in == nil {
 		return &call.Rejection{Status: 487, Cause: store.CauseCancelled, Step: "internal", Detail: "the outbound call has ended"}
 	}
+	c.Inherit(in.root)
 	c.Step("internal", call.OK, "from call "+string(in.from))
 	e := s.attach(c)
 	e.peer, e.callerCodecs = in.from, in.codecs

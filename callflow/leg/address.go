@@ -58,6 +58,13 @@ func (n *negotiation) advertisedAddress(seen ...netip.Addr) netip.AddrPort {
 	return l.media.AdvertisedAddr(seen...)
 }
 
+// Advertised returns the RTP address in our SDP.
+func (l *Leg) Advertised() netip.AddrPort {
+	l.sdp.mu.Lock()
+	defer l.sdp.mu.Unlock()
+	return l.sdp.local.Addr
+}
+
 // ServiceAddress returns the service address that the leg uses, or the zero value. Any goroutine may call it.
 func (l *Leg) ServiceAddress() netip.Addr {
 	if a := l.sdp.service.Load(); a != nil {

@@ -26,7 +26,7 @@ const (
 	inviteTimeout = 3 * time.Second
 	// byeTimeout bounds the wait for the answer to a BYE.
 	byeTimeout = 5 * time.Second
-	// correlationHeader names the caller's Call-ID, by which capture servers show both legs as one call.
+	// correlationHeader names the Call-ID of the call's first leg, by which capture servers show all legs as one call.
 	correlationHeader = "X-CID"
 )
 
@@ -94,7 +94,7 @@ func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.A
 	request := signaling.DialRequest{
 		Target: "sip:room@" + addr.String() + ";transport=tcp", From: signaling.Party{User: c.Row.From},
 		CallID: sipCallID, MaxForwards: c.Party.Hops,
-		Headers: []signaling.Header{{Name: focus.TokenHeader, Value: token}, {Name: correlationHeader, Value: c.Row.SIPCallID}},
+		Headers: []signaling.Header{{Name: focus.TokenHeader, Value: token}, {Name: correlationHeader, Value: c.Root().SIPCallID}},
 	}
 	l := &focusLeg{
 		member: m, node: node, participant: a.Participant, relays: !mixed,

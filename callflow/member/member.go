@@ -95,6 +95,7 @@ func (m *Member) Policy() conference.Policy { return conference.PolicyOf(*m.room
 func (m *Member) SetRoom(room *conference.Spec, role store.Role) {
 	m.room, m.role = room, role
 	m.call.ShowAsGuest(room.CustomerID)
+	m.call.ConnectTo(room.Root)
 	account := room.AccountID
 	if m.Policy().SeparateStays {
 		account = cmp.Or(m.call.Payer.Account, account)
@@ -318,7 +319,7 @@ func (m *Member) transferTo(next *conference.Spec) {
 	m.transfer = nil
 	if conference.PolicyOf(*next).TwoParty {
 		own := *m.room // the call keeps its account, its trusted hosts and its application
-		own.ID, own.Name, own.HomeSite = next.ID, next.Name, next.HomeSite
+		own.ID, own.Name, own.HomeSite, own.Root = next.ID, next.Name, next.HomeSite, cmp.Or(next.Root, own.Root)
 		m.SetRoom(&own, m.role)
 		m.route.move(store.CauseMoved)
 		return

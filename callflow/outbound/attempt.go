@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/stack"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -49,7 +50,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 	}
 	c := d.node.NewCall(store.Call{
 		ID: in.id, CustomerID: in.Room.CustomerID, Direction: call.Outbound, From: in.shown.Number, To: target.Name, Withheld: in.Withheld,
-		Node: d.node.Place, StartedAt: d.node.Clock.Now().UTC(),
+		Node: d.node.Place, StartedAt: d.node.Clock.Now().UTC(), Root: in.root,
 	})
 	if b := in.forked.branch; b != nil && in.forked.phone != nil {
 		c.Row.SIPCallID = b.Ringing.SIPCallID
@@ -170,6 +171,9 @@ func (a *attempt) dial() {
 		c.Row.Cause = store.CauseError
 	}
 	if answered {
+		if room := &a.in.Room; conference.PolicyOf(*room).TwoParty && room.Root.Call == "" { // the callee is its first party
+			room.Root = c.Root()
+		}
 		c.Begin()
 		if a.mobile != nil {
 			a.mobile.await(a.in.Over)

@@ -66,7 +66,7 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		return new(answeredElsewhere)
 	}
 	in := Invitation{
-		Room: r.Room, Role: r.Role, By: r.By, App: r.App, id: r.Call, shown: identity.Presentation{Number: r.Caller},
+		Room: r.Room, Role: r.Role, By: r.By, App: r.App, id: r.Call, root: r.Root, shown: identity.Presentation{Number: r.Caller},
 		Parallel: r.Parallel, Waiting: d.waitingAt(from, r.Call, r.RingTime),
 		forked:    forkedCall{phone: r.Phone, refusal: refusal},
 		Joined:    func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}, nil) }) },

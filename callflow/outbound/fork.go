@@ -52,7 +52,8 @@ type Ringing struct {
 	// Waiting is the Claimable call for which the phone rings, if any.
 	Waiting store.CallID `json:"Waiting,omitempty"`
 	// SIPCallID is set for a mobile app, which matches the INVITE with its push by that.
-	SIPCallID string `json:"SIPCallID,omitempty"`
+	SIPCallID string     `json:"SIPCallID,omitempty"`
+	Root      store.Root `json:"Root,omitzero"`
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -256,7 +257,7 @@ func (d *Dialer) ringBranches(
 	var requests []Ringing
 	for i, b := range branches {
 		r := Ringing{
-			Call: in.id, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
+			Call: in.id, Root: in.root, Room: in.Room, Role: in.Role, By: in.By, Caller: in.shown.Number, Shown: &in.shown, Phone: b.phone,
 			App: in.App, Agent: in.Delivery == DeliverToAgent, RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
 			Waiting: in.forked.waiting,
 		}

@@ -63,6 +63,7 @@ type Invitation struct {
 	App *AppState `json:"-"`
 
 	id     store.CallID
+	root   store.Root
 	shown  identity.Presentation
 	passed history
 	forked forkedCall

@@ -51,6 +51,7 @@ func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 		free()
 		return call.Connected{}, ErrAnswered
 	}
+	c.ConnectTo(r.Root)
 	c.Step("pickup", call.OK, "call "+string(b.Ringing.Call)+" to "+b.Ringing.Phone.User)
 	in.Contact, in.Role = c.Party.User, cmp.Or(in.Role, in.Room.GuestRole)
 	d.attach(c, &in).free = free

@@ -5,7 +5,6 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -37,7 +36,7 @@ func isSameWay(old, next signaling.Flow) bool {
 }
 
 func replaceLeg(ctx context.Context, c *call.Call, in *signaling.Invite, old *signaling.Dialog) {
-	c.FollowDialog(in.CallID(), ladder.Peer{Kind: ladder.Caller})
+	c.ContinueInDialog(in.CallID())
 	dismissed := false
 	err := c.Leg.Replace(ctx, in, func(*signaling.Dialog) { dismissed = true })
 	if dismissed { // after the answer, so that the peer does not take it for the end of the call

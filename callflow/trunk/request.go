@@ -33,7 +33,7 @@ func registration(c store.Carrier) signaling.DialRequest {
 // request is the INVITE for a carrier.
 func request(carrier store.Carrier, c Call) signaling.DialRequest {
 	r := reach(carrier)
-	r.Target, r.MaxForwards = uri(c.numberAt(carrier), carrier), c.Hops
+	r.Target, r.MaxForwards, r.Carrier = uri(c.numberAt(carrier), carrier), c.Hops, carrier.Name
 	if to := c.redirect; to != nil {
 		r.Target, r.TLSName = to.uri, to.tlsName
 	}

@@ -72,7 +72,7 @@ func (c *Tester) Call(ctx context.Context, routes []routing.Route, to Call) (Tes
 	messages := c.Messages.Claim("", ladder.Peer{})
 	defer messages.Close()
 	legs := c.Legs
-	legs.Dial = messages.Dials(legs.Dial, ladder.Carrier)
+	legs.Dial = messages.Dials(t.recordsDialogs(legs.Dial), ladder.Carrier)
 	t.leg = leg.New(legs, t)
 	defer t.leg.Close()
 	if err := t.leg.Open(leg.Peer{}); err != nil {
@@ -181,5 +181,16 @@ func (c *Tester) end(t *testTrace, r TestReport) {
 	}
 	if err != nil {
 		c.Logger.Warn("storing the trace of a test call failed", "call", t.row.ID, "error", err)
+	}
+}
+
+// recordsDialogs makes the trace findable by the Call-ID of each attempt.
+func (t *testTrace) recordsDialogs(dial ladder.Dial) ladder.Dial {
+	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+		if earlier := t.row.SIPCallID; earlier != "" {
+			t.step(store.KeyStep, store.KeyDialog, store.DialogKey(earlier))
+		}
+		t.row.SIPCallID = r.CallID
+		return dial(ctx, r, h)
 	}
 }

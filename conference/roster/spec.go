@@ -17,6 +17,8 @@ type Spec struct {
 	Opener store.CallID `json:"Opener,omitzero"`
 	// CallbackOf is the call that has asked a queue for the callback that this room makes.
 	CallbackOf store.CallID `json:"CallbackOf,omitzero"`
+	// Root is that of the call for which a bridge or an ad-hoc conference was made. The calls into it inherit that.
+	Root store.Root `json:"Root,omitzero"`
 	// Billed is set if AccountID pays for each participant's time in it.
 	Billed  bool    `json:"Billed,omitzero"`
 	Prompts Prompts `json:"Prompts,omitzero"`

@@ -19,7 +19,7 @@ func (l *Log) Dials(dial Dial, kind string) Dial {
 	}
 	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		r.CallID = cmp.Or(r.CallID, rand.Text())
-		l.Follow(r.CallID, Peer{Kind: kind, Name: hostOf(r.Target)})
+		l.Follow(r.CallID, Peer{Kind: kind, Name: hostOf(r.Target), Carrier: r.Carrier, CallID: r.CallID})
 		return dial(ctx, r, h)
 	}
 }

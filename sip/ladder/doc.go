@@ -5,6 +5,7 @@
 //	tracker.go   finds a message's call by its Call-ID
 //	log.go       the bounded list of one call's messages
 //	part.go      stores messages as a step of the call's trace
+//	correlation.go   names a message's call for a capture server
 //
 // A call has several dialogs: with its caller, with carriers for outbound calls, and with the node of the conference.
 // Each is a column of the diagram.

@@ -28,6 +28,9 @@ type Peer struct {
 	Kind    string `json:"k"`
 	Name    string `json:"n,omitempty"`
 	Address string `json:"a,omitempty"` // its source or destination address
+	// These are set only for a peer that was called.
+	Carrier string `json:"c,omitempty"` // its name in the configuration
+	CallID  string `json:"i,omitempty"`
 }
 
 // Message is a summary of a SIP message.
@@ -52,6 +55,7 @@ type Log struct {
 	dialogs []*dialog
 
 	// Guarded by the Tracker's lock.
+	root    string // see Correlate
 	peers   []Peer
 	first   []Message
 	last    []Message

@@ -41,6 +41,8 @@ type DialRequest struct {
 	FromAddress string
 	// Headers are added to the INVITE. They cannot set header fields that the dialog depends on.
 	Headers []Header
+	// Carrier names the called carrier in traces. It is not sent.
+	Carrier string
 	// CallID, if set, is the leg's Call-ID, and must be unique. A header with a token for this call refers to it.
 	CallID      string
 	Offer       []byte // nil: the callee offers, and DialogHandler.Offer answers

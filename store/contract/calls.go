@@ -13,6 +13,8 @@ var callTests = []test{
 	{"CallsAreFoundByTime", testCallTimes},
 	{"CallsAreFoundByWhatIsKnownOfThem", testCallSearch},
 	{"ASearchGoesOnWhereItBrokeOff", testCallSearchInParts},
+	{"LegsFindOneAnother", testLegs},
+	{"LegsAreBounded", testManyLegs},
 	{"AnyBytesFromTheNetwork", testAnyBytes},
 }
 

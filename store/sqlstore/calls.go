@@ -8,11 +8,12 @@ import (
 )
 
 const callColumns = `id, sip_call_id, customer_id, direction, from_user, to_user, source, transport, site, node,
-	started_at, answered_at, ended_at, sip_status, cause, q850, concealed, guest, user_key`
+	started_at, answered_at, ended_at, sip_status, cause, q850, concealed, guest, user_key, root_id, from_carrier`
 
 func callFields(c *store.Call) []any {
 	return []any{&c.ID, &c.SIPCallID, &c.CustomerID, &c.Direction, &c.From, &c.To, &c.Source, &c.Transport, &c.Node.Site, &c.Node.Node,
-		instant{&c.StartedAt}, instant{&c.AnsweredAt}, instant{&c.EndedAt}, &c.SIPStatus, &c.Cause, &c.Q850, &c.Concealed, &c.Guest, &c.User}
+		instant{&c.StartedAt}, instant{&c.AnsweredAt}, instant{&c.EndedAt}, &c.SIPStatus, &c.Cause, &c.Q850, &c.Concealed, &c.Guest, &c.User,
+		&c.Root.Call, &c.FromCarrier}
 }
 
 func scanCall(r scanner) (c store.Call, err error) {
@@ -42,11 +43,12 @@ func latest(calls []store.Call) []store.Call {
 }
 
 // updateCall replaces a call unless that would undo its end. Its trace grows in either case: after a failover, the first node's
-// steps may arrive last.
+// steps may arrive last. The last two columns keep their first values, which a failover through an older node would lose.
 var updateCall = func() string {
 	const replaces = "call.ended_at = 0 OR excluded.ended_at <> 0"
 	set := "trace = call.trace || excluded.trace"
-	for _, column := range columnNames(callColumns)[1:] {
+	columns := columnNames(callColumns)
+	for _, column := range columns[1 : len(columns)-2] {
 		set += fmt.Sprintf(", %s = CASE WHEN %s THEN excluded.%[1]s ELSE call.%[1]s END", column, replaces)
 	}
 	return "ON CONFLICT (id) DO UPDATE SET " + set + " WHERE " + replaces + " OR excluded.trace <> ''"
@@ -58,7 +60,7 @@ func putCalls(p *pipeline, calls []store.Call, traces map[store.CallID][]byte) {
 	for _, c := range latest(calls) {
 		all = append(all, []any{c.ID, c.SIPCallID, c.CustomerID, c.Direction, c.From, c.To, c.Source, c.Transport, c.Node.Site, c.Node.Node,
 			micros(c.StartedAt), micros(c.AnsweredAt), micros(c.EndedAt), c.SIPStatus, c.Cause, int(c.Q850), flag(c.Concealed), flag(c.Guest),
-			c.User, string(traces[c.ID])})
+			c.User, c.Root.Call, flag(c.FromCarrier), string(traces[c.ID])})
 	}
 	p.insert("call", callColumns+", trace", updateCall, all)
 }

@@ -61,7 +61,7 @@ func (s *Store) SearchCalls(ctx context.Context, sc store.Scope, f store.CallFil
 	}
 	look := callSearch{store: s, scope: sc, filter: f, newest: p.Newest, limit: limit}
 	// A customer has fewer calls than its numbers may have, so all its calls are scanned.
-	if len(f.Number) > 0 && len(f.Number[0]) >= numberEnd && sc.CustomerID == "" && f.Room == "" {
+	if len(f.Number) > 0 && len(f.Number[0]) >= numberEnd && sc.CustomerID == "" && f.Room == "" && f.Key == "" {
 		whole := look
 		whole.byNumberEnd()
 		if from.ID == "" {
@@ -98,7 +98,7 @@ func (c *callSearch) byNumberEnd() {
 	c.test(len(c.filter.Causes) > 0)
 }
 
-// byRest scans by room, by cause, or all calls.
+// byRest scans by key, by room, by customer, by cause, or all calls.
 func (c *callSearch) byRest() {
 	if len(c.filter.Number) > 0 {
 		var either test
@@ -111,11 +111,19 @@ func (c *callSearch) byRest() {
 		}
 		c.tests = append(c.tests, either)
 	}
-	byCause := len(c.filter.Causes) > 0 && c.scope.CustomerID == "" && c.filter.Room == ""
+	byCause := len(c.filter.Causes) > 0 && c.scope.CustomerID == "" && c.filter.Room == "" && c.filter.Key == ""
+	inRoom := test{"id IN (SELECT call_id FROM participant WHERE conference_id IN (SELECT id FROM conference WHERE room_id = ?))",
+		[]any{c.filter.Room}}
 	switch {
+	case c.filter.Key != "":
+		c.paths = keyPaths(c.filter.Key)
+		if c.filter.Room != "" {
+			c.tests = append(c.tests, inRoom)
+		}
 	case c.filter.Room != "":
-		c.paths = []test{{"id IN (SELECT call_id FROM participant WHERE conference_id IN (SELECT id FROM conference WHERE room_id = ?))",
-			[]any{c.filter.Room}}}
+		c.paths = []test{inRoom}
+	case c.filter.Involving != nil && c.scope.CustomerID == "": // a call that was refused early has no customer
+		c.paths, byCause = []test{{"customer_id = ?", []any{c.filter.Involving.CustomerID}}, {text: "customer_id = ''"}}, false
 	case byCause:
 		for _, cause := range c.filter.Causes {
 			c.paths = append(c.paths, test{"cause = ?", []any{cause}})
@@ -161,12 +169,26 @@ func (c *callSearch) test(causes bool) {
 	if u := c.filter.User; u != nil {
 		c.tests = append(c.tests, test{"user_key = ? OR user_key = '' AND ? IN (from_user, to_user)", []any{u.Key(), u.Username}})
 	}
+	if u := c.filter.Involving; u != nil {
+		c.tests = append(c.tests, involving(*u, c.filter.ByOperator))
+	}
 	if c.filter.Unasked {
 		c.tests = append(c.tests, test{text: "sip_status <> 401"})
 	}
 	if c.filter.Open {
 		c.tests = append(c.tests, test{text: "ended_at = 0"})
 	}
+}
+
+// involving is the test of store.CallFilter.Involving. Only an operator finds the calls in which the user has withheld its identity.
+func involving(u store.OwnedUser, byOperator bool) test {
+	t := test{"(customer_id = '' AND from_user = ? OR customer_id IN ('', ?) AND user_key = ? OR customer_id = ? AND " +
+		"(to_user IN (?, ?) OR user_key = '' AND from_user = ?))",
+		[]any{u.Username, u.CustomerID, u.Key(), u.CustomerID, u.Username, cmp.Or(u.Extension, u.Username), u.Username}}
+	if !byOperator {
+		t.text += " AND concealed = 0"
+	}
+	return t
 }
 
 // from returns the matches after last, or from the start if that is zero. Each round scans ten times as many calls as the one before.

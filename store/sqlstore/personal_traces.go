@@ -13,7 +13,7 @@ import (
 // These steps of a trace have amounts, roles, codecs and causes, but no usernames.
 var (
 	technicalSteps = strings.Fields(`invite rule language schedule funds settle open answer early-media media hold fax video carrier
-		internal take-over move reroute end`)
+		internal take-over move reroute end audio search-key`)
 	technicalIfOK = []string{"number", "authorize"}
 )
 

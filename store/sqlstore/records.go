@@ -13,6 +13,9 @@ import (
 func (s *Store) ListXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
 	var w where
 	w.narrowest(sc, f).between("ended_at", f.From, f.To)
+	if len(f.Calls) > 0 {
+		w.meet(oneOf("call_id", f.Calls))
+	}
 	// A page begins behind a row that the scope may see: behind another's it would tell that there is one.
 	after := func() (int64, string, error) {
 		at, err := placeOf(ctx, s, "list xDRs", "xdr", "ended_at", sc, p.After)

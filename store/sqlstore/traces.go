@@ -25,7 +25,7 @@ const (
 func (s *Store) PackTraces(allowed bool) { s.packsTraces.Store(allowed) }
 
 func packable(s store.CallStep) bool {
-	return s.Seq <= maxPackedSteps && len(s.Detail) <= maxPackedDetail &&
+	return s.Step != store.KeyStep && s.Seq <= maxPackedSteps && len(s.Detail) <= maxPackedDetail &&
 		!strings.ContainsAny(s.Step, "\t\n") && !strings.ContainsAny(s.Outcome, "\t\n") && !strings.Contains(s.Detail, "\n")
 }
 

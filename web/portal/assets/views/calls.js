@@ -5,6 +5,7 @@ import { since, telephone } from '../words.js';
 import { Listing } from '../listing.js';
 import { asked, field, form, span } from './search.js';
 import { ladder } from './ladder.js';
+import { story } from './callstory.js';
 
 export let every = 3000;
 
@@ -14,7 +15,7 @@ export async function load(what, text) {
   const query = asked(what, text);
   if (!query) {
     const call = await get(path('calls', what));
-    every = call.endedAt ? 0 : 2000;
+    every = (call.story?.legs ?? [call]).every(leg => leg.endedAt) ? 0 : 2000;
     return call;
   }
   every = query.size ? 0 : 3000;
@@ -39,7 +40,7 @@ function list({ items, next }, query) {
   return [
     head('Calls'),
     form('calls',
-      field(query, 'number', 'Number', { type: 'search', placeholder: 'Any notation, or the last digits' }),
+      field(query, query.has('number') ? 'number' : 'search', 'Number, user or Call-ID', { type: 'search' }),
       field(query, 'room', 'Room', { type: 'search' }),
       field(query, 'outcome', 'Outcome', null, outcomes),
       field(query, 'from', 'From', { type: 'date' }),
@@ -70,7 +71,9 @@ function outcome(c) {
 function trace(c) {
   return [
     head(`${number(c.from)} to ${number(c.to)}`),
-    panel('Call', facts([
+    c.story && story(c.story, outcome),
+    panel('SIP messages', ladder(c.story?.ladder ?? c)),
+    panel('This leg', facts([
       ['Outcome', outcome(c)],
       ...(c.q850 ? [['Q.850 cause', String(c.q850)]] : []),
       ['Started', time(c.startedAt)],
@@ -79,7 +82,6 @@ function trace(c) {
       ['Node', `${c.node.node}, ${c.node.site}`],
       ['Call-ID', c.sipCallId && h('code', null, c.sipCallId)],
     ])),
-    panel('SIP messages', ladder(c)),
     panel('Steps', table('The call trace, in order.', [
       ['Step', s => s.step],
       ['At', s => time(s.at)],
