@@ -28,7 +28,7 @@ func carriersCommand() *cobra.Command {
 			one := resource[v1.Carrier]{group: "carriers", one: "carrier"}
 			return []*cobra.Command{list, one.show(c), setCarrier(c), editCarrier(c, one),
 				one.removePermanently(c, "Also removes the routes to the carrier."),
-				testCall(c), carrierUsage(c)}
+				testCall(c), carrierFigures(c), carrierUsage(c)}
 		})
 	cmd.Aliases = []string{"trunks"}
 	return cmd

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -34,7 +35,7 @@ func userRegistrations(c *connection) *cobra.Command {
 			if t.json {
 				return t.encode(history)
 			}
-			defer warnOfMissingRegistrations(t, history)
+			defer warnOfGaps(t, "attempts to register", history.Silent, history.CompleteSince)
 			return table(t.printer, each(history.Items), "TIME EVENT COUNT SINCE USERNAME SOURCE NODE DEVICE WHY",
 				func(e v1.RegistrationEvent) []any {
 					return []any{e.At, e.Event, e.Count, e.Since, e.Username, e.Transport + " " + e.Source, e.Node.Node, e.Agent, e.Detail}
@@ -44,10 +45,17 @@ func userRegistrations(c *connection) *cobra.Command {
 	return cmd
 }
 
-func warnOfMissingRegistrations(t task, history v1.RegistrationHistory) {
-	for _, n := range history.Silent {
-		showWarnings(t.cmd.ErrOrStderr(), []string{fmt.Sprintf("the registration history of node %s is missing: %s", n.Node, n.Problem)})
+// warnOfGaps says what is missing from records that each node keeps for itself.
+func warnOfGaps(t task, records string, silent []v1.SilentNode, completeSince time.Time) {
+	var warnings []string
+	for _, n := range silent {
+		warnings = append(warnings, fmt.Sprintf("the %s of node %s are missing: %s", records, n.Node, n.Problem))
 	}
+	if !completeSince.IsZero() {
+		warnings = append(warnings,
+			fmt.Sprintf("%s before %s may be missing: a node has kept them only since then", records, clock(completeSince)))
+	}
+	showWarnings(t.cmd.ErrOrStderr(), warnings)
 }
 
 // showUser shows a SIP user with its last refused registration.
@@ -77,7 +85,7 @@ func lastRefusal(t task, user v1.SIPUser) (last v1.RegistrationEvent, _ error) {
 	if refused, is := errors.AsType[*client.Error](err); client.IsNotFound(err) || is && refused.Status == http.StatusForbidden {
 		return last, nil
 	}
-	warnOfMissingRegistrations(t, history)
+	warnOfGaps(t, "attempts to register", history.Silent, time.Time{})
 	if i := slices.IndexFunc(history.Items, func(e v1.RegistrationEvent) bool { return e.Event == "refused" }); i >= 0 {
 		last = history.Items[i]
 	}

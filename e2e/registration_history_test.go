@@ -1,15 +1,23 @@
 package e2e
 
 import (
+	"archive/zip"
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"io/fs"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/node"
 )
@@ -68,9 +76,84 @@ func TestRegistrationHistory(t *testing.T) {
 		if out, err := asked.Command(ctx, "users", "registrations", "bob", "--token", token); (err == nil) != want {
 			t.Errorf("%s got %q, %v; want access: %t", customer, out, err, want)
 		}
+		if out, err := asked.Command(ctx, "users", "registrations", "--unknown", "--token", token); err == nil {
+			t.Errorf("%s sees the unknown names: %s", customer, out)
+		}
 	}
 	addUser(t, ctx, asked, "bob", "Second")
 	shows("bob", "")
 	registrar.Kill9()
 	shows("bob", "a2 silent")
+}
+
+func TestRegistrationHistoryIsKeptUntilErased(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 2*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2"})
+	asked, registrar := c.nodes["a1"], c.nodes["a2"]
+	addCustomer(t, ctx, asked, "First")
+	server := netip.MustParseAddrPort(registrar.SIP())
+	phone, err := caller.Open(caller.Options{Address: server.Addr(), Transport: caller.TCP})
+	must(t, err)
+	defer phone.Close()
+	for _, user := range []string{"bob", "cat"} {
+		addUser(t, ctx, asked, user, "First")
+		_, err := phone.Register(ctx, caller.Account{Server: server, User: user, Password: userPassword})
+		must(t, err)
+	}
+	shows := func(user string, want ...string) {
+		t.Helper()
+		await(t, ctx, fmt.Sprint("the history of ", user, " is ", want), func() (got []string, ok bool) {
+			var history v1.RegistrationHistory
+			must(t, asked.Read(ctx, &history, "users", "registrations", user))
+			for _, e := range history.Items {
+				got = append(got, e.Event)
+			}
+			return got, slices.Equal(got, want) && len(history.Silent) == 0
+		})
+	}
+	exported := func(file string, subject ...string) string {
+		path := filepath.Join(t.TempDir(), "export.zip")
+		command(t, ctx, asked, append([]string{"personal-data", "export", path}, subject...)...)
+		archive, err := zip.OpenReader(path)
+		must(t, err)
+		defer archive.Close()
+		text, err := fs.ReadFile(archive, file)
+		must(t, err)
+		return string(text)
+	}
+	shows("bob", "registered")
+	phone.Disconnect(server)
+	shows("bob", "disconnected", "registered")
+	for subject, want := range map[string]int{"--user=bob": 2, "--customer=First": 4} {
+		if got := exported("registrations.jsonl", subject); strings.Count(got, "\n") != want || strings.Count(got, `"bob"`) != 2 {
+			t.Errorf("the export with %s should have %d entries:\n%s", subject, want, got)
+		}
+	}
+
+	must(t, registrar.Stop(ctx))
+	if got := exported("missing.jsonl", "--user=bob"); !strings.Contains(got, "registrations.jsonl") {
+		t.Errorf("an export without a2 misses only %s", got)
+	}
+	command(t, ctx, asked, "personal-data", "erase", "--user=bob", "--yes", "--no-wait")
+	must(t, registrar.StartAgain())
+	shows("cat", "disconnected", "registered")
+	shows("bob")
+	if _, err := os.Stat(filepath.Join(registrar.DataDir(), "registration-history.jsonl")); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the saved history is still there: %v", err)
+	}
+}
+
+func TestPortalListsUnknownNames(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx)
+	if _, err := registerLine(ctx, t, "127.0.0.1", n, "bbo"); err == nil {
+		t.Fatal("an unknown user has registered")
+	}
+	a := signInOperator(t, ctx, n)
+	a.Click("nav", "SIP users")
+	a.Click("main", "Unknown names")
+	a.Shows("bbo", "No SIP user has this name.")
+	a.inspect("unknown-names")
 }

@@ -56,6 +56,7 @@ func (n *Node) serveCluster(context.Context) error {
 	n.cluster.ServeMixing(n.host, n.audio.Links)
 	n.cluster.ShareGuesses(n.guard)
 	n.cluster.SharePhones(phonerpc.PhonesOf(n.calls))
+	n.cluster.Carriers().Join(n.carrierTracker.Trends, n.carrierTracker.AnswerRatios)
 	n.cluster.ShareCalls(n.control, orders)
 	n.recordings.Serve(orders)
 	n.cluster.ShareClients(n.integrations.Clients)

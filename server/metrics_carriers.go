@@ -25,8 +25,11 @@ var (
 		"Histogram of the duration of answered calls through a carrier.", []string{"carrier"}, nil)
 	carrierMOSDesc = prometheus.NewDesc("conclave_carrier_mos",
 		"Histogram of the mean opinion score of the audio from a carrier, in outbound calls.", []string{"carrier"}, nil)
+	carrierLossDesc = prometheus.NewDesc("conclave_carrier_packet_loss_ratio",
+		"Histogram of the share of packets lost in an outbound call: from the carrier, or to it by its RTCP reports.",
+		[]string{"carrier", "direction"}, nil)
 	carrierLowDesc = prometheus.NewDesc("conclave_carrier_answer_ratio_low",
-		"1 while a carrier's answer ratio is below half of its usual level.", []string{"carrier"}, nil)
+		"1 while a carrier's answer ratio in the cluster is below half of its usual level.", []string{"carrier"}, nil)
 )
 
 func (carrierFigures) Describe(ch chan<- *prometheus.Desc) {
@@ -35,6 +38,7 @@ func (carrierFigures) Describe(ch chan<- *prometheus.Desc) {
 	ch <- carrierDelayDesc
 	ch <- carrierDurationDesc
 	ch <- carrierMOSDesc
+	ch <- carrierLossDesc
 	ch <- carrierLowDesc
 }
 
@@ -50,6 +54,9 @@ func (c carrierFigures) Collect(ch chan<- prometheus.Metric) {
 			carrierDelayDesc: f.PostDialDelay, carrierDurationDesc: f.Duration, carrierMOSDesc: f.MOS,
 		} {
 			ch <- prometheus.MustNewConstHistogram(desc, h.Count, h.Sum, h.Below, name)
+		}
+		for direction, h := range map[string]trunk.Histogram{"from": f.LossFrom, "to": f.LossTo} {
+			ch <- prometheus.MustNewConstHistogram(carrierLossDesc, h.Count, h.Sum, h.Below, name, direction)
 		}
 		ch <- prometheus.MustNewConstMetric(carrierLowDesc, prometheus.GaugeValue, component.Flag(f.Drop != nil), name)
 	}

@@ -63,6 +63,13 @@ func (n *Node) loadRegistrations() {
 	if err := n.bindings.Load(); err != nil {
 		n.logger.Warn("phones get no calls until they register again", "error", err)
 	}
+	if err := n.registrationHistory().Load(); err != nil {
+		n.logger.Warn("loading the history of registrations failed", "error", err)
+	}
+}
+
+func (n *Node) registrationHistory() history.File {
+	return history.File{Path: filepath.Join(n.config.DataDir, "registration-history.jsonl"), Log: n.calls.Registrar.History, Logger: n.logger}
 }
 
 // openTestCallee starts the node's test callee, on a new port each time.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"path/filepath"
 
 	"github.com/conclave-voice/conclave/internal/procs"
 	"github.com/conclave-voice/conclave/server/component"
@@ -104,6 +105,7 @@ func (n *Node) addCalls(l *component.List) {
 		l.Add("capture", n.observers.Capture.Run)
 	}
 	l.Add("registrations", n.bindings.Run)
+	l.Add("history of registrations", n.registrationHistory().Run)
 	l.Add("SIP", n.sip.Run)
 	if n.cluster != nil {
 		l.Add("service addresses", n.moving.RunAddresses)
@@ -112,6 +114,10 @@ func (n *Node) addCalls(l *component.List) {
 	}
 	l.Add("office", n.office.Run)
 	l.Add("erasures", n.storage.PersonalData.Eraser.Run)
+	l.Add("carriers' figures", func(ctx context.Context) error {
+		return n.carrierTracker.Trends.Run(ctx, filepath.Join(n.config.DataDir, "carrier-figures.json"), n.logger)
+	})
+	l.Add("answer ratios", n.carrierTracker.AnswerRatios.Run)
 	l.Add("carriers", n.carrierTracker.Run)
 	*l = append(*l, component.Component{Name: "calls", Run: n.calls.Run, BeforeStop: n.stepAside})
 }

@@ -52,29 +52,28 @@ func CarrierAlarm(nodes string, p v1.CarrierProblem) v1.Alarm {
 	return alarm
 }
 
-// answerRatioAlarms raises one alarm for each carrier with a low answer ratio. It has the figures of the first node that reports it.
+// answerRatioAlarms raises one alarm for each carrier with a low answer ratio. Each node judges the attempts of the whole cluster, so the
+// first that reports it speaks for all.
 func answerRatioAlarms(sites []v1.SiteDetail) (list []v1.Alarm) {
-	var carriers []v1.LowAnswerRatio
-	nodes := map[string]*affected{}
+	raised := map[string]bool{}
 	for _, s := range sites {
 		for _, n := range s.Members {
 			if n.Carriers == nil {
 				continue
 			}
 			for _, low := range n.Carriers.LowAnswerRatios {
-				if nodes[low.Carrier] == nil {
-					carriers, nodes[low.Carrier] = append(carriers, low), &affected{}
+				if !raised[low.Carrier] {
+					raised[low.Carrier], list = true, append(list, answerRatioAlarm(low))
 				}
-				nodes[low.Carrier].add(n, 1, low.Since)
 			}
 		}
 	}
-	for _, low := range carriers {
-		at := nodes[low.Carrier]
-		what := fmt.Sprintf("The answer ratio of carrier %s has fallen from %.0f to %.0f percent at %s.",
-			low.Carrier, 100*low.Usual, 100*low.Ratio, at.names())
-		list = append(list, at.alarm(false, what, "Call a number that you know with conclave carriers test. "+
-			"If that fails, tell the carrier, and switch it off with conclave carriers edit --off.")...)
-	}
 	return list
+}
+
+func answerRatioAlarm(low v1.LowAnswerRatio) v1.Alarm {
+	return v1.Alarm{Since: low.Since,
+		What: fmt.Sprintf("The answer ratio of carrier %s has fallen from %.0f to %.0f percent.", low.Carrier, 100*low.Usual, 100*low.Ratio),
+		Do: "See how its calls end with conclave carriers figures, and call a number that you know with conclave carriers test. " +
+			"If that fails, tell the carrier, and switch it off with conclave carriers edit --off."}
 }

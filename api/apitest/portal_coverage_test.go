@@ -35,6 +35,7 @@ var portalModules = map[string]string{
 	"views/push.js":      "list-push-gateways put-push-gateway remove-push-gateway",
 	"views/callrules.js": "list-call-rules add-call-rule edit-call-rule remove-call-rule",
 	"views/carriers*": `list-carriers get-carrier put-carrier edit-carrier remove-carrier list-carrier-usage list-routes add-route
+		get-carrier-figures
 		remove-route make-test-call explain-destination list-ways`,
 
 	"views/customers": `list-customers get-customer add-customer edit-customer remove-customer restore-customer restore-account
@@ -69,7 +70,7 @@ var portalModules = map[string]string{
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
-	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations",
+	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations list-unknown-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
 		list-call-links revoke-call-link revoke-call-links`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
@@ -98,7 +99,6 @@ var withoutAPage = map[string]string{
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",
 	"a step of a restore, which is done at the command line":    "get-replay hold-replay release-replay",
-	"a search for faults, which is done at the command line":    "list-unknown-registrations",
 	"it reads the whole ledger, and so is for a scheduled task": "audit",
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
 	"net/http"
 	"strings"
 	"time"
@@ -78,6 +77,7 @@ func registerCarriers(s *rest.Server) {
 		Summary: "Place a test call through a carrier",
 		Doc:     "The callee hears a test announcement. The response is sent when the call ends, after up to a minute.",
 		Access:  auth.Operator, Streaming: true, Errors: []int{http.StatusNotFound}}, h.makeTestCall)
+	registerFigures(s, h)
 }
 
 func View(c store.Carrier) v1.Carrier {
@@ -90,17 +90,6 @@ func View(c store.Carrier) v1.Carrier {
 func (h carrierResource) carrierNow(c store.Carrier) v1.Carrier {
 	v, is := View(c), h.health.Condition(c)
 	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.DownSince, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
-	v.State.Figures = figuresView(h.health.Figures(c))
-	return v
-}
-
-func figuresView(f trunk.Figures) v1.CarrierFigures {
-	mean := func(h trunk.Histogram) float64 { return math.Round(100*h.Mean()) / 100 }
-	v := v1.CarrierFigures{Answered: int64(f.Attempts[trunk.Answered]), Failed: int64(f.Attempts[trunk.Failed]),
-		PostDialSeconds: mean(f.PostDialDelay), DurationSeconds: mean(f.Duration), MOS: mean(f.MOS)}
-	for _, n := range f.Attempts {
-		v.Attempts += int64(n)
-	}
 	return v
 }
 
@@ -222,21 +211,26 @@ func (h carrierResource) listRoutes(ctx context.Context, _ *rest.None) (*rest.Re
 	if err != nil {
 		return nil, err
 	}
+	names, err := h.names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return rest.Unpaged(routes, func(r store.Route) v1.Route { return RouteView(r, names[r.CarrierID]) }), nil
+}
+
+// names returns those of all carriers.
+func (h carrierResource) names(ctx context.Context) (map[store.CarrierID]string, error) {
 	names := map[store.CarrierID]string{}
 	for page := (store.Page{Limit: rest.MaxPage}); ; {
 		list, err := h.store.ListCarriers(ctx, page)
-		if err != nil {
-			return nil, err
-		}
 		for _, c := range list {
 			names[c.ID] = c.Name
 		}
-		if len(list) < rest.MaxPage {
-			break
+		if err != nil || len(list) < rest.MaxPage {
+			return names, err
 		}
 		page.After = string(list[len(list)-1].ID)
 	}
-	return rest.Unpaged(routes, func(r store.Route) v1.Route { return RouteView(r, names[r.CarrierID]) }), nil
 }
 
 func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRoute }) (*rest.Reply[v1.Route], error) {

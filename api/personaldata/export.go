@@ -25,6 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/api/traces"
 	"github.com/conclave-voice/conclave/api/usage"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
@@ -47,17 +48,18 @@ type personalExporter struct {
 	files    backend.Files
 	office   *officestate.State
 	boxes    *mailbox.Mailboxes
+	history  *history.Finder // may be nil
 	now      func() time.Time
 	logger   hclog.Logger
 }
 
 func registerPersonalExport(s *rest.Server) {
 	h := personalExporter{store: s.PersonalData.Store, accounts: s.Store, subjects: newSubjects(s), database: s.Database, files: s.Files,
-		office: s.OfficeState, boxes: s.Mailboxes, now: s.Now, logger: s.Logger}
+		office: s.OfficeState, boxes: s.Mailboxes, history: s.Phones.History, now: s.Now, logger: s.Logger}
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/personal-data/export", ID: "export-personal-data",
 		Tag:     rest.PersonalDataTag,
 		Summary: "Export the data of a number, a user or a customer",
-		Doc: "The response is a ZIP file with JSON Lines and audio. Its missing.jsonl lists the audio that was unavailable. " +
+		Doc: "The response is a ZIP file with JSON Lines and audio. Its missing.jsonl lists the files that are absent or incomplete. " +
 			"The subject is in the body, so that no log of URLs has it.",
 		Access: auth.Manager, Streaming: true, Export: true, Asks: true, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.export)
 }
@@ -120,6 +122,9 @@ func (a *personalArchive) write(ctx context.Context) error {
 		if err := a.officeRecord(ctx, r); err != nil {
 			return err
 		}
+	}
+	if err := a.registrations(ctx); err != nil {
+		return err
 	}
 	for _, name := range a.missing {
 		if err := a.line("missing.jsonl", map[string]string{"file": name}); err != nil {
@@ -256,6 +261,23 @@ func (a *personalArchive) officeRecord(ctx context.Context, r personaldata.Recor
 	}
 	return a.line(r.Label+".jsonl", map[string]any{"kind": r.Kind, "customerId": r.Customer, "userId": r.Owner, "id": r.ID,
 		"value": json.RawMessage(r.Value)})
+}
+
+func (a *personalArchive) registrations(ctx context.Context) error {
+	const name = "registrations.jsonl"
+	if a.history == nil {
+		return nil
+	}
+	found := sipusers.RegistrationsView(a.history.Export(ctx, a.subject.Subject))
+	if len(found.Silent) > 0 {
+		a.missing = append(a.missing, name)
+	}
+	for _, e := range found.Items {
+		if err := a.line(name, e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (a *personalArchive) clip(ctx context.Context, folder string, audio clips.Ref) error {

@@ -21,7 +21,7 @@ type registrationResource struct {
 }
 
 func registerRegistrations(s *rest.Server) {
-	const doc = "Each node has its latest entries in memory, for up to 48 hours. Ordinary challenges are left out."
+	const doc = "Each node keeps its latest entries for up to 48 hours. Ordinary challenges are left out."
 	h := registrationResource{replica: s.Copy, finder: s.Phones.History, realm: s.Realm}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/sip-users/{username}/registrations", ID: "list-registrations",
 		Tag: "Callers", Summary: "List when a SIP user's phones have registered, were refused, and went away", Doc: doc,
@@ -39,7 +39,7 @@ func (h registrationResource) listOfUser(ctx context.Context, in *struct {
 		return nil, err
 	}
 	if u.Realm != h.realm { // it cannot register, but may have the key of a user who can
-		return registrationsReply(nil, nil), nil
+		return registrationsReply(history.Result{}), nil
 	}
 	return registrationsReply(h.find(ctx, history.Owner{Customer: customer, Key: u.Key()})), nil
 }
@@ -48,22 +48,27 @@ func (h registrationResource) listUnknown(ctx context.Context, _ *struct{}) (*re
 	return registrationsReply(h.find(ctx, history.Owner{})), nil
 }
 
-func (h registrationResource) find(ctx context.Context, owner history.Owner) ([]history.Entry, []history.Answer) {
+func (h registrationResource) find(ctx context.Context, owner history.Owner) history.Result {
 	if h.finder == nil {
-		return nil, nil
+		return history.Result{}
 	}
 	return h.finder.Find(ctx, owner)
 }
 
-func registrationsReply(entries []history.Entry, silent []history.Answer) *rest.Reply[v1.RegistrationHistory] {
-	v := v1.RegistrationHistory{Items: []v1.RegistrationEvent{}}
-	for _, e := range entries {
+func registrationsReply(r history.Result) *rest.Reply[v1.RegistrationHistory] {
+	return &rest.Reply[v1.RegistrationHistory]{Body: RegistrationsView(r)}
+}
+
+// RegistrationsView shows a history.
+func RegistrationsView(r history.Result) v1.RegistrationHistory {
+	v := v1.RegistrationHistory{Items: []v1.RegistrationEvent{}, CompleteSince: r.CompleteSince}
+	for _, e := range r.Entries {
 		v.Items = append(v.Items, v1.RegistrationEvent{At: e.Last, Since: e.First, Count: e.Count, Event: string(e.Event),
 			Reason: string(e.Reason), Detail: e.Explanation(), Username: e.User, Agent: e.Agent, Source: e.Source.String(),
 			Transport: strings.ToLower(e.Transport), Node: rest.PlaceView(e.Node)})
 	}
-	for _, a := range silent {
+	for _, a := range r.Silent {
 		v.Silent = append(v.Silent, v1.SilentNode{Place: rest.PlaceView(a.Node), Problem: a.Problem})
 	}
-	return &rest.Reply[v1.RegistrationHistory]{Body: v}
+	return v
 }

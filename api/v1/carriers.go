@@ -54,18 +54,6 @@ type CarrierState struct {
 	Reached    bool      `json:"reached,omitempty" doc:"It has taken a call or answered a probe from this node since the node started"`
 	Registered bool      `json:"registered" doc:"This node is registered with it"`
 	Problem    string    `json:"problem,omitempty"`
-
-	Figures CarrierFigures `json:"figures,omitzero" required:"false" doc:"Absent before the first attempt"`
-}
-
-// CarrierFigures describe the queried node's calls through a carrier since that node started.
-type CarrierFigures struct {
-	Attempts        int64   `json:"attempts"`
-	Answered        int64   `json:"answered"`
-	Failed          int64   `json:"failed" doc:"Attempts that failed by the carrier's fault"`
-	PostDialSeconds float64 `json:"postDialSeconds,omitempty" doc:"Mean time until ringing, early media or the answer"`
-	DurationSeconds float64 `json:"durationSeconds,omitempty" doc:"Mean duration of the answered calls that have ended"`
-	MOS             float64 `json:"mos,omitempty" doc:"Mean opinion score of the audio from the carrier. Absent if it is unknown"`
 }
 
 // LowAnswerRatio says that far fewer calls through a carrier are answered than usual.

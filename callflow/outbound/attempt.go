@@ -137,8 +137,8 @@ func (a *attempt) Handle(e call.Event) bool {
 			joined()
 		}
 	case call.Settling:
-		if a.carrier != "" && e.Quality != nil && e.Quality.Inbound.Known() {
-			a.dialer.config.Carriers.CountMOS(a.carrier, e.Quality.Inbound.MeanMOS)
+		if a.carrier != "" && e.Quality != nil {
+			a.dialer.config.Carriers.CountAudio(a.carrier, e.Quality.Inbound, e.Quality.Outbound)
 		}
 	case call.Closing:
 		if a.free != nil {

@@ -39,3 +39,11 @@ func (b *Binding) historyEntry(event history.Event) history.Entry {
 	return history.Entry{Event: event, User: b.User, Agent: b.Agent, Source: b.Flow.Remote, Transport: b.Flow.Network,
 		Binding: id.Sum32(), Until: b.Until}
 }
+
+// disconnectLogger adds the end of a user's connection to the history.
+type disconnectLogger struct {
+	log   *history.Log
+	owner history.Owner
+}
+
+func (d disconnectLogger) Closed(f signaling.Flow) { d.log.Disconnect(d.owner, f.Network, f.Remote) }

@@ -75,6 +75,9 @@ func (s *Service) Register(
 	for _, b := range registration.Phones {
 		s.History.Add(owner, b.historyEntry(history.Registered))
 	}
+	if r.Transport() != "UDP" && len(r.Path) == 0 { // a proxy's connection says nothing about the phone
+		r.WatchConnection(disconnectLogger{s.History, owner})
+	}
 	r.Answered = func() {
 		for _, watch := range s.watchers {
 			watch(registration)

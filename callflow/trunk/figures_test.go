@@ -32,7 +32,7 @@ func TestFiguresBlameTheCarrierOnlyForItsFailures(t *testing.T) {
 	if !maps.Equal(got.Attempts, want.Attempts) || !maps.Equal(got.Failures, want.Failures) {
 		t.Errorf("got %v and %v, want %v and %v", got.Attempts, got.Failures, want.Attempts, want.Failures)
 	}
-	if h := got.Duration; h.Mean() != 90 || h.Below[60] != 0 || h.Below[180] != 1 {
+	if h := got.Duration; h.Sum != 90 || h.Below[60] != 0 || h.Below[180] != 1 {
 		t.Errorf("the durations are %+v, want one of 90 s", h)
 	}
 }

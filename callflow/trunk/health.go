@@ -15,7 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
-	"github.com/conclave-voice/conclave/callflow/trunk/answerratio"
+	"github.com/conclave-voice/conclave/callflow/trunk/trend"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -48,6 +48,10 @@ type Signaling interface {
 // CarrierHealth watches the carriers for a node: how many calls each has, whether it works, and whether this node is
 // registered there. It is safe for concurrent use.
 type CarrierHealth struct {
+	// Trends and AnswerRatios cover the whole cluster. Each has a Run of its own.
+	Trends       *trend.Log
+	AnswerRatios *trend.Monitor
+
 	table  *RouteTable
 	sip    Signaling
 	share  Share
@@ -101,13 +105,12 @@ type state struct {
 	backoff                            time.Duration // after the last REGISTER, if its credentials were refused
 
 	figures Figures
-	answers answerratio.Watch
 }
 
 // NewCarrierHealth returns a CarrierHealth. Call its Run.
 func NewCarrierHealth(b *RouteTable, s Signaling, share Share, clock clockwork.Clock, logger hclog.Logger) *CarrierHealth {
 	return &CarrierHealth{table: b, sip: s, share: share, clock: clock, logger: logger, states: map[store.CarrierID]*state{},
-		hosts: map[store.CarrierID]hosts{}}
+		hosts: map[store.CarrierID]hosts{}, Trends: trend.NewLog(clock), AnswerRatios: trend.NewMonitor(clock)}
 }
 
 // of is the state of a carrier. The lock is held.

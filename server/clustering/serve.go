@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
+	"github.com/conclave-voice/conclave/callflow/trunk/trend"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
@@ -114,6 +115,11 @@ func (c *Cluster) Registrars() phonerpc.Registrars {
 // Office connects the office features to the other nodes.
 func (c *Cluster) Office() *phonerpc.Office {
 	return &phonerpc.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
+}
+
+// Carriers lets nodes add up their figures of carriers.
+func (c *Cluster) Carriers() trend.Cluster {
+	return trend.Cluster{Topology: c.Map, Client: c.client, Server: c.server}
 }
 
 // Leasing lets nodes recall one another's leases.

@@ -19,8 +19,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/callflow/standby"
+	"github.com/conclave-voice/conclave/callflow/trunk/trend"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
@@ -66,6 +68,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Copying().Serve(nil, nil, nil, users)
 	c.ShareGuesses(nil)
 	c.SharePhones(noPhones{})
+	c.Carriers().Join(new(trend.Log), new(trend.Monitor))
 	c.ShareCalls(nil, users)
 	c.ShareClients(new(tunnel.Hub))
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
@@ -164,5 +167,8 @@ func TestFileFormats(t *testing.T) {
 		"tls-peers.json":      reflect.TypeFor[nodetls.Pins](),
 		"registrations.jsonl": reflect.TypeFor[registrar.Binding](),
 		"database.json":       reflect.TypeFor[store.Generation](),
+
+		"carrier-figures.json":       reflect.TypeFor[trend.Report](),
+		"registration-history.jsonl": reflect.TypeFor[history.Line](),
 	})
 }

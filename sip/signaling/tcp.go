@@ -35,6 +35,7 @@ type tcpConn struct {
 	messagesSoFar         int                // owned by the reader
 	sent                  func(flow, []byte) // called for each message; may be nil
 	needed                func() bool        // whether it stays open while idle; nil: no
+	watchers              closeWatchers
 }
 
 func newTCPConn(c net.Conn, kind string, l Limits) *tcpConn {
@@ -97,6 +98,7 @@ var (
 // serve reads messages until the connection ends. A message that cannot be framed
 // is passed on as far as it goes, with the reason.
 func (c *tcpConn) serve(receive func([]byte, flow) bool, broken func([]byte, error)) {
+	defer c.watchers.notify(c)
 	defer c.Close()
 	r := bufio.NewReaderSize(c.conn, 8192)
 	next := c.next

@@ -15,6 +15,7 @@ const (
 	Registered   Event = "registered"
 	Unregistered Event = "unregistered" // by a request of a phone
 	Displaced    Event = "displaced"    // by the registration of another phone
+	Disconnected Event = "disconnected" // the binding stays until it expires
 	Expired      Event = "expired"
 	Refused      Event = "refused"
 )
@@ -52,6 +53,7 @@ var reasonTexts = map[Reason]string{
 var eventTexts = map[Event]string{
 	Unregistered: "A phone has asked to end this registration.",
 	Displaced:    "A newer registration has taken its place.",
+	Disconnected: "The connection was closed by the phone, the network or the server.",
 	Expired:      "No refresh was seen in time. The phone may be switched off, or have lost its network.",
 }
 

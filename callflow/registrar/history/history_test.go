@@ -2,8 +2,11 @@ package history
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +22,7 @@ var ann, bob = Owner{"acme", "1"}, Owner{"acme", "2"}
 
 func TestHistoryOfAPhoneAtTwoNodes(t *testing.T) {
 	// A step takes 40 s, and a registration lasts 60 s. a and b register at that node, u unregisters at a, and w has a wrong password.
+	// With x, the connection to a closes.
 	for steps, want := range map[string]string{
 		"aaaaaaaaaaaa": "registered×12",
 		"aa.":          "expired×1 registered×2",
@@ -27,6 +31,9 @@ func TestHistoryOfAPhoneAtTwoNodes(t *testing.T) {
 		"ab.":          "expired×1 registered×1 registered×1",
 		"bu..":         "unregistered×1 registered×1",
 		"aua":          "registered×1 unregistered×1 registered×1",
+		"ax":           "expired×1 disconnected×1 registered×1",
+		"a.x":          "expired×1 registered×1",
+		"aux":          "unregistered×1 registered×1",
 		"awww":         "refused×3 expired×1 registered×1",
 	} {
 		clock := clockwork.NewFakeClock()
@@ -37,13 +44,15 @@ func TestHistoryOfAPhoneAtTwoNodes(t *testing.T) {
 				logs[step].Add(ann, Entry{Event: Registered, Binding: 1, Until: clock.Now().Add(time.Minute)})
 			case 'u':
 				logs['a'].Add(ann, Entry{Event: Unregistered, Binding: 1})
+			case 'x':
+				logs['a'].Disconnect(ann, "", netip.AddrPort{})
 			case 'w':
 				logs['a'].Add(ann, Entry{Event: Refused, Reason: WrongPassword})
 			}
 			clock.Advance(40 * time.Second)
 		}
-		others := func(_ context.Context, o Owner) []Answer { return []Answer{{Entries: logs['b'].Of(o)}} }
-		entries, _ := Finder{logs['a'], others}.Find(t.Context(), ann)
+		others := func(_ context.Context, q Query) []Answer { return []Answer{{Value: logs['b'].Read(q)}} }
+		entries := Finder{logs['a'], others}.Find(t.Context(), ann).Entries
 		var got []string
 		for _, e := range entries {
 			got = append(got, fmt.Sprint(e.Event, "×", e.Count))
@@ -88,6 +97,64 @@ func TestEntriesAreErasedAndExpire(t *testing.T) {
 	l.Prune()
 	if len(shown)+len(l.lists)+l.size != 0 {
 		t.Errorf("%v is shown and %v is kept, want nothing", shown, l.lists)
+	}
+}
+
+func TestAReplacedConnectionIsNotMissed(t *testing.T) {
+	for _, next := range []string{"a", "b"} {
+		clock := clockwork.NewFakeClock()
+		logs := map[string]*Log{"a": NewLog(store.Place{Node: "a"}, clock), "b": NewLog(store.Place{Node: "b"}, clock)}
+		source := func(port int) netip.AddrPort { return netip.AddrPortFrom(netip.IPv6Loopback(), uint16(port)) }
+		for port, node := range []string{"a", next} {
+			logs[node].Add(ann, Entry{Event: Registered, Binding: 1, Source: source(port), Transport: "TLS", Until: clock.Now().Add(time.Hour)})
+			clock.Advance(time.Second)
+		}
+		finder := Finder{logs["a"], func(_ context.Context, q Query) []Answer { return []Answer{{Value: logs["b"].Read(q)}} }}
+		for port, node := range []string{"a", next} {
+			logs[node].Disconnect(ann, "TLS", source(port))
+			if got, want := finder.Find(t.Context(), ann).Entries[0].Event, []Event{Registered, Disconnected}[port]; got != want {
+				t.Errorf("from a to %s, after connection %d has closed: got %s, want %s", next, port, got, want)
+			}
+		}
+	}
+}
+
+func TestExportHasOnlyTheSubjectsEntries(t *testing.T) {
+	l := NewLog(store.Place{}, clockwork.NewFakeClock())
+	for _, owner := range []Owner{ann, {}, {"rival", "3"}} {
+		l.Add(owner, Entry{Event: Refused, User: "ann"})
+	}
+	l.Add(ann, Entry{Event: Registered, User: "former-name"})
+	for i := range 3 * pageSize {
+		l.Add(Owner{"acme", fmt.Sprint("key", i)}, Entry{Event: Registered, User: fmt.Sprint("ann.", i)})
+	}
+	for want, s := range map[int]personal.Subject{
+		2:              personal.Salt("s").User("acme", ann.Key, "ann"),
+		2 + 3*pageSize: {Kind: personal.Customer, Customer: "acme"},
+	} {
+		if got := (Finder{Log: l}).Export(t.Context(), s).Entries; len(got) != want {
+			t.Errorf("the %s has %d entries, want %d", s.Kind, len(got), want)
+		}
+	}
+}
+
+func TestATornFileDoesNotPassForComplete(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	saved := File{Path: filepath.Join(t.TempDir(), "history"), Log: NewLog(store.Place{}, clock)}
+	saved.Log.Add(ann, Entry{Event: Refused})
+	err := saved.save()
+	text, _ := os.ReadFile(saved.Path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	clock.Advance(time.Hour)
+	for _, lost := range []int{0, 5} {
+		f := File{Path: saved.Path, Log: NewLog(store.Place{}, clock)}
+		err := errors.Join(os.WriteFile(f.Path, text[:len(text)-lost], 0o600), f.Load())
+		page, whole := f.Log.Read(Query{Owner: ann}), lost == 0
+		if len(page.Entries) != 1 || (err == nil) != whole || page.Since.Equal(saved.Log.since) != whole {
+			t.Errorf("without the last %d bytes: got %+v, %v", lost, page, err)
+		}
 	}
 }
 

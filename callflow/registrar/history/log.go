@@ -2,6 +2,7 @@ package history
 
 import (
 	"maps"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -29,6 +30,7 @@ const (
 type Log struct {
 	node  store.Place
 	clock clockwork.Clock
+	since time.Time // when the node first started, or started after a crash
 
 	mu     sync.Mutex
 	lists  map[listKey][]Entry // the latest last
@@ -49,7 +51,8 @@ type Totals struct {
 
 // NewLog returns an empty log.
 func NewLog(node store.Place, clock clockwork.Clock) *Log {
-	l := &Log{node: node, clock: clock, lists: map[listKey][]Entry{}, totals: Totals{Refused: map[Reason]uint64{}}}
+	l := &Log{node: node, clock: clock, since: clock.Now().UTC(),
+		lists: map[listKey][]Entry{}, totals: Totals{Refused: map[Reason]uint64{}}}
 	for reason := range reasonTexts {
 		l.totals.Refused[reason] = 0
 	}
@@ -60,6 +63,25 @@ func NewLog(node store.Place, clock clockwork.Clock) *Log {
 func (l *Log) Add(owner Owner, e Entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	l.add(owner, e)
+}
+
+// Disconnect logs the end of a connection, for each of an owner's registrations that still use it.
+func (l *Log) Disconnect(owner Owner, transport string, source netip.AddrPort) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	list := slices.Clone(l.lists[listKey{Owner: owner}])
+	for i, e := range list {
+		latest := !slices.ContainsFunc(list[i+1:], func(next Entry) bool { return next.Binding == e.Binding })
+		if latest && e.Event == Registered && e.Transport == transport && e.Source == source && l.clock.Now().Before(e.Until) {
+			e.Event = Disconnected
+			l.add(owner, e)
+		}
+	}
+}
+
+// add is Add with the lock held.
+func (l *Log) add(owner Owner, e Entry) {
 	now := l.clock.Now().UTC()
 	e.First, e.Last, e.Count, e.Node = now, now, 1, l.node
 	key := listKey{owner, e.Event == Refused}
@@ -166,12 +188,15 @@ func (l *Log) Erase(set personal.Set, dryRun bool) (personal.Counts, error) {
 
 // deleteIf takes the lock for one list at a time, because each REGISTER needs it.
 func (l *Log) deleteIf(matches func(Owner, Entry) bool) {
-	l.mu.Lock()
-	keys := slices.AppendSeq(make([]listKey, 0, len(l.lists)), maps.Keys(l.lists))
-	l.mu.Unlock()
-	for _, key := range keys {
+	for _, key := range l.keys() {
 		l.deleteFrom(key, matches)
 	}
+}
+
+func (l *Log) keys() []listKey {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.AppendSeq(make([]listKey, 0, len(l.lists)), maps.Keys(l.lists))
 }
 
 func (l *Log) deleteFrom(key listKey, matches func(Owner, Entry) bool) {

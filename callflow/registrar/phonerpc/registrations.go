@@ -49,7 +49,7 @@ const (
 // Phones is a node's side of calls to registered phones. PhonesOf returns that of an engine.
 type Phones interface {
 	Bindings() *registrar.Table
-	History(history.Owner) []history.Entry
+	History(history.Query) history.Page
 	Ring(from store.Place, r outbound.Ringing) error
 	Unring(call store.CallID, why signaling.Reason)
 	Rung(r outbound.Rung) bool
@@ -69,7 +69,7 @@ type enginePhones struct {
 
 func (p enginePhones) Bindings() *registrar.Table { return &p.registrar.Bindings }
 
-func (p enginePhones) History(o history.Owner) []history.Entry { return p.registrar.History.Of(o) }
+func (p enginePhones) History(q history.Query) history.Page { return p.registrar.History.Read(q) }
 
 type unringRequest struct {
 	Call   store.CallID     `json:"Call"`
@@ -99,8 +99,8 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 		}
 		return all, nil
 	})
-	rpc.Handle(s, methodHistory, func(_ context.Context, _ certs.Identity, owner history.Owner) ([]history.Entry, error) {
-		return phones.History(owner), nil
+	rpc.Handle(s, methodHistory, func(_ context.Context, _ certs.Identity, q history.Query) (history.Page, error) {
+		return phones.History(q), nil
 	})
 	rpc.Receive(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) error {
 		return phones.Ring(topology.PlaceOf(peer), want)

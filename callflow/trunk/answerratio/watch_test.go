@@ -9,6 +9,7 @@ import (
 
 func TestDrop(t *testing.T) {
 	// A letter is an attempt of that customer, and a capital was answered. A dot is an hour without calls.
+	// An exclamation mark is an attempt of x that meets a fault.
 	calls := strings.Repeat
 	usual, outage := calls("ABCabABCca", 100), calls("abc", 50)
 	for _, c := range []struct {
@@ -27,6 +28,13 @@ func TestDrop(t *testing.T) {
 		{"the usual level is unknown", "ABC" + outage + outage, false},
 		{"chance explains it at a low usual level", calls("Abcabcabca", 100) + outage, false},
 		{"a long outage", usual + calls(outage, 100), true},
+		{"the only customer meets faults", calls("XXXxx", 20) + calls("!", 100), true},
+		{"it gets through again", calls("XXXxx", 20) + calls("!", 100) + calls("XXXxx", 10), false},
+		{"it dials wrong numbers", calls("XXXxx", 20) + calls("x", 1000), false},
+		{"some of them meet faults", calls("XXXxx", 20) + calls("xxx!", 250), false},
+		{"an outage follows them", calls("XXXxx", 20) + calls("x", 5000) + calls("!", 100), true},
+		{"one customer meets faults while others get through", usual + calls("A"+calls("!", 200), 10), false},
+		{"the others are asleep", usual + "." + calls("!", 100), true},
 		{"recovered", usual + outage + usual[:50], false},
 		{"taken out of the routes", usual + outage + "..", false},
 	} {
@@ -38,7 +46,11 @@ func TestDrop(t *testing.T) {
 				continue
 			}
 			now = now.Add(time.Second)
-			w.Add(now, string(unicode.ToLower(letter)), unicode.IsUpper(letter))
+			a := Attempt{At: now, Customer: string(unicode.ToLower(letter)), Answered: unicode.IsUpper(letter)}
+			if letter == '!' {
+				a.Customer, a.Fault = "x", true
+			}
+			w.Add(now, a)
 		}
 		if drop := w.Drop(now); (drop != nil) != c.want {
 			t.Errorf("%s: got %+v, want a drop: %t", c.name, drop, c.want)

@@ -16,13 +16,15 @@ function ticks(most) {
 export const moneyScale = currency => new Intl.NumberFormat(undefined,
   { style: 'currency', currency, maximumFractionDigits: 6, trailingZeroDisplay: 'stripIfInteger' }).format;
 
-/** bars plots a list of {label, values, title}, with one value for each of the series' names. format labels the scale. */
-export function bars(names, list, format) {
-  const scale = ticks(Math.max(...list.flatMap(d => d.values)) || 1), top = scale.at(-1), labels = scale.map(v => format(v));
-  const every = Math.ceil(list.length / 8), wide = 100 / list.length, barWidth = .76 * wide / names.length;
+/** bars plots a list of {label, values, title}, with one value for each of the series' names. format labels the scale, which reaches
+ * at least minTop. With markZero, a zero has a flat bar, and so differs from an unknown value, which is undefined. */
+export function bars(names, list, format, { minTop = 0, maxLabels = 8, markZero = false } = {}) {
+  const scale = ticks(Math.max(minTop, ...list.flatMap(d => d.values).map(v => v ?? 0)) || 1);
+  const top = scale.at(-1), labels = scale.map(v => format(v));
+  const every = Math.ceil(list.length / maxLabels), wide = 100 / list.length, barWidth = .76 * wide / names.length;
   const y = value => margin + Math.round(height - value / top * height), bottom = y(0);
   const gutter = 8 * Math.max(...labels.map(l => l.length)) + 8;
-  const highest = list.reduce((a, b) => b.values[0] > a.values[0] ? b : a);
+  const highest = list.reduce((a, b) => b.values[0] > (a.values[0] ?? -1) ? b : a);
   return h('figure', { class: 'plot' },
     s('svg', { class: 'scale', width: gutter, height: bottom + 24, 'aria-hidden': 'true' },
       scale.map((v, i) => s('text', { x: gutter - 8, y: y(v) + 4 }, labels[i]))),
@@ -32,7 +34,8 @@ export function bars(names, list, format) {
         s('rect', { class: 'space', x: `${i * wide}%`, y: margin, width: `${wide}%`, height }),
         d.values.map((value, n) => {
           const tall = Math.max(2, bottom - y(value)), x = `${(i + .12) * wide + n * barWidth}%`;
-          return value > 0 && s('rect', { class: `bar s${2 * n}`, x, y: bottom - tall, width: `${barWidth}%`, height: tall, rx: 2 });
+          return (value > 0 || markZero && value === 0) &&
+            s('rect', { class: `bar s${2 * n}`, x, y: bottom - tall, width: `${barWidth}%`, height: tall, rx: 2 });
         }),
         i % every === 0 && s('text', { x: `${(i + .5) * wide}%`, y: bottom + 20 }, d.label)))),
     h('figcaption', null, h('ul', { class: 'legend' }, names.map((name, n) => h('li', { class: `s${2 * n}` }, name)))));

@@ -6,6 +6,7 @@ import { removeObject } from '../editor.js';
 import { Listing } from '../listing.js';
 import { money, number } from '../words.js';
 import { testCall } from './carriers/checks.js';
+import { drawFigures, figuresPage, figuresPanel, loadFigures } from './carriers/figures.js';
 import { addCarrier, editCarrier } from './carriers/form.js';
 import { routesPanel } from './carriers/routes.js';
 import { actions, formAtNew, networkTabs, tabs } from './pricing/common.js';
@@ -16,10 +17,11 @@ export const open = formAtNew(addCarrier);
 
 const listing = new Listing('carriers');
 
-export async function load() {
-  const [carriers, routes, usage] = await Promise.all([listing.load('/carriers'), get('/routes'),
-    get('/carrier-usage?from=' + thisMonth())]);
-  return { carriers, routes: routes.items, usage: usage.items };
+export async function load(what, id, hours) {
+  if (what === 'figures' && id) return { charts: await loadFigures(id, hours), hours };
+  const [carriers, routes, usage, figures] = await Promise.all([listing.load('/carriers'), get('/routes'),
+    get('/carrier-usage?from=' + thisMonth()), loadFigures()]);
+  return { carriers, routes: routes.items, usage: usage.items, figures };
 }
 
 const thisMonth = () => new Date().toISOString().slice(0, 8) + '01T00:00:00Z';
@@ -41,21 +43,24 @@ function audio(c) {
   return keying === 'off' ? 'RTP' : `SRTP (${keying.toUpperCase()})`;
 }
 
-export const draw = ({ carriers, routes, usage }) => [
+export const draw = data => data.charts ? drawFigures(data.charts, data.hours) : drawList(data);
+
+const drawList = ({ carriers, routes, usage, figures }) => [
   head('Carriers', button('New carrier', addCarrier, { class: 'main' })),
   tabs('/carriers', networkTabs),
   panel('Carriers', listing.draw(carriers, [
-    ['Carrier', c => h('div', null, c.name, c.tariffId && h('small', null, link(path('tariffs', c.tariffId), c.tariffName)))],
+    ['Carrier', c => h('div', null, link(figuresPage(c.id), c.name),
+      c.tariffId && h('small', null, link(path('tariffs', c.tariffId), c.tariffName)))],
     ['Address', c => `${c.address} ${c.transport}${c.sip?.proxy ? ` via ${c.sip.proxy}` : ''}`],
     ['Audio', audio],
     ['State', state],
     ['Calls', c => c.atOnce ? `${c.state.calls} of ${c.atOnce}` : c.state.calls, 'number nowrap'],
-    ['Answered', ({ state: { figures: f } }) => f && `${number(f.answered)} of ${number(f.attempts)}`, 'number nowrap'],
     ['', c => actions(button('Test', () => testCall(c.name)), button('Edit', () => editCarrier(c.id)),
       button(c.off ? 'Switch on' : 'Switch off', () => use(c, c.off)),
       button('Remove', () => removeObject(c.name, path('carriers', c.id), 'Its routes are removed too. Active calls continue.')))],
   ], ['A carrier is a SIP trunk for your outbound calls. ', link('/carriers/new', 'Add the first carrier'), '.'],
   'Their state and calls are as this node sees them.')),
+  figuresPanel(figures),
   routesPanel(routes),
   panel('This month', table('Cost and revenue of calls.', [
     ['Carrier', u => u.carrier],

@@ -1,4 +1,4 @@
-// SIP users: the list, and at #/users/show/USERNAME/REALM the page of one.
+// SIP users: the list, at #/users/show/USERNAME/REALM the page of one, and at #/users/unknown the attempts with unknown names.
 
 import { get, path } from '../api.js';
 import { button, h, table, time, word } from '../dom.js';
@@ -9,10 +9,11 @@ import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from '
 import { createCallLink } from './office/calllinks.js';
 import { backTo, customerOf, emptyList, isOperator, mayChange, officeTabs, opensNewForm, tabs, titleFor } from './office/frame.js';
 import { addUser, editUser, removeUser, resetPassword, userPage, userPath } from './office/userform.js';
-import { registrationsPanel } from './registrations.js';
+import { drawUnknownNames, registrationsPanel } from './registrations.js';
 
 /** @typedef {import('./office/userform.js').User} User */
 /** @typedef {{page: import('../listing.js').Page<User>, customer?: import('./office/frame.js').Customer}} List */
+/** @typedef {{unknown: import('./registrations.js').History}} Unknown */
 /**
  * @typedef {object} Detail
  * @property {User} user
@@ -29,10 +30,11 @@ const listing = new Listing('SIP users');
 
 /**
  * @param {string[]} rest
- * @returns {Promise<List | Detail>}
+ * @returns {Promise<List | Detail | Unknown>}
  */
 export async function load(...rest) {
   if (rest[0] === 'show') return loadUser(rest[1], rest[2]);
+  if (rest[0] === 'unknown') return { unknown: await get('/unknown-registrations') };
   const customer = await customerOf(rest);
   return { customer, page: await listing.load('/sip-users', { customer: customer?.id }) };
 }
@@ -49,8 +51,11 @@ async function loadUser(username, realm) {
   return { user, forwarding, dials, registrations };
 }
 
-/** @param {List | Detail} data */
-export const draw = data => 'user' in data ? drawUser(data) : drawList(data);
+/** @param {List | Detail | Unknown} data */
+export function draw(data) {
+  if ('unknown' in data) return drawUnknownNames(data.unknown);
+  return 'user' in data ? drawUser(data) : drawList(data);
+}
 
 /** @param {User} user */
 const registration = user => user.phones?.length ? word('Online', 'on') : word('Offline', 'soft');
@@ -79,7 +84,7 @@ function drawList({ page, customer }) {
   const add = (/** @type {string} */ label) => mayChange() && button(label, () => addUser(customer), { class: 'main' });
   return [
     head(titleFor('SIP users', customer), isOperator() && link('/spreadsheets/sip-users', 'Spreadsheet', { class: 'button' }),
-      add('New SIP user')),
+      isOperator() && link('/users/unknown', 'Unknown names', { class: 'button' }), add('New SIP user')),
     tabs(officeTabs, 'users', customer),
     listing.draw(page, mayChange() ? [...columns, editColumn] : columns,
       emptyList('A SIP user is a person’s phone line, with an extension and a mailbox. Add one for each desk phone or softphone.',
