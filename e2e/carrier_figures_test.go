@@ -144,6 +144,7 @@ func TestCarrierFigures(t *testing.T) {
 		a.Holds("document.querySelectorAll('.plot:has(.bar)').length === 7")
 		a.Click("main", "1 hour")
 		a.Holds("document.querySelectorAll('.plot .space').length === 7 * 12")
+		a.Evaluate("document.querySelector('.plots > :nth-child(3)').scrollIntoView()")
 		a.inspect("carrier-charts")
 		a.Click("main", "← Carriers")
 		a.Click("main", "Idle")

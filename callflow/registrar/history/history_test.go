@@ -121,7 +121,7 @@ func TestAReplacedConnectionIsNotMissed(t *testing.T) {
 
 func TestExportHasOnlyTheSubjectsEntries(t *testing.T) {
 	l := NewLog(store.Place{}, clockwork.NewFakeClock())
-	for _, owner := range []Owner{ann, {}, {"rival", "3"}} {
+	for _, owner := range []Owner{ann, bob, {}, {"rival", "3"}} {
 		l.Add(owner, Entry{Event: Refused, User: "ann"})
 	}
 	l.Add(ann, Entry{Event: Registered, User: "former-name"})
@@ -130,7 +130,7 @@ func TestExportHasOnlyTheSubjectsEntries(t *testing.T) {
 	}
 	for want, s := range map[int]personal.Subject{
 		2:              personal.Salt("s").User("acme", ann.Key, "ann"),
-		2 + 3*pageSize: {Kind: personal.Customer, Customer: "acme"},
+		3 + 3*pageSize: {Kind: personal.Customer, Customer: "acme"},
 	} {
 		if got := (Finder{Log: l}).Export(t.Context(), s).Entries; len(got) != want {
 			t.Errorf("the %s has %d entries, want %d", s.Kind, len(got), want)

@@ -52,7 +52,7 @@ func (l *Log) Read(q Query) Page {
 	slices.SortFunc(owners, Owner.compare)
 	for _, owner := range slices.Compact(owners) {
 		for _, e := range l.Of(owner) {
-			if s.HasKey(owner.Key) || s.Is(e.User) {
+			if s.HasKey(owner.Key) || s.Kind != personal.User && s.Is(e.User) { // a name may have been a colleague's
 				page.Entries = append(page.Entries, e)
 			}
 		}

@@ -59,7 +59,15 @@ func (m *Monitor) Add(carrier store.CarrierID, a answerratio.Attempt) {
 func (m *Monitor) receive(attempts []attempt) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.pending = append(m.pending, attempts[:min(len(attempts), maxPending-len(m.pending))]...)
+	now := m.clock.Now()
+	for _, a := range attempts {
+		if a.At.After(now) { // the sender's clock is ahead
+			a.At = now
+		}
+		if len(m.pending) < maxPending {
+			m.pending = append(m.pending, a)
+		}
+	}
 }
 
 // Run judges and shares attempts until ctx is done.
@@ -79,14 +87,19 @@ func (m *Monitor) endInterval() (own []attempt) {
 	defer m.mu.Unlock()
 	now := m.clock.Now()
 	slices.SortFunc(m.pending, func(a, b attempt) int { return a.At.Compare(b.At) })
+	var young []attempt // from nodes that have ended this interval a moment earlier
 	for _, a := range m.pending {
+		if now.Sub(a.At) < shareInterval {
+			young = append(young, a)
+			continue
+		}
 		if m.watches[a.Carrier] == nil {
 			m.watches[a.Carrier] = &answerratio.Watch{}
 		}
 		m.watches[a.Carrier].Add(now, a.Attempt)
 	}
 	own = m.own
-	m.pending, m.own, m.seen = slices.Clone(own), nil, 0
+	m.pending, m.own, m.seen = append(young, own...), nil, 0
 	return own
 }
 

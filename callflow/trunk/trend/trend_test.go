@@ -59,9 +59,13 @@ func TestTheClustersRatioIsJudged(t *testing.T) {
 			for node := range 5 {
 				m, fails := NewMonitor(clock), node >= 5-failing
 				for i := range c.attempts {
-					m.Add("x", answerratio.Attempt{At: clock.Now().Add(time.Duration(i)), Customer: "acme", Answered: !fails, Fault: fails})
+					at := clock.Now().Add(-time.Duration(i))
+					m.Add("x", answerratio.Attempt{At: at, Customer: "acme", Answered: !fails, Fault: fails})
 				}
 				judge.receive(m.endInterval())
+				if node == 2 { // some nodes tick before the judge, and some after it
+					judge.endInterval()
+				}
 			}
 			if want := 5 * min(c.attempts, maxShared); len(judge.pending) != want {
 				t.Errorf("%s: %d attempts were shared, want %d", c.name, len(judge.pending), want)

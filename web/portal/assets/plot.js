@@ -23,7 +23,7 @@ export function bars(names, list, format, { minTop = 0, maxLabels = 8, markZero 
   const top = scale.at(-1), labels = scale.map(v => format(v));
   const every = Math.ceil(list.length / maxLabels), wide = 100 / list.length, barWidth = .76 * wide / names.length;
   const y = value => margin + Math.round(height - value / top * height), bottom = y(0);
-  const gutter = 8 * Math.max(...labels.map(l => l.length)) + 8;
+  const gutter = 8 * Math.max(...labels.map(l => l.length)) + 14;
   const highest = list.reduce((a, b) => b.values[0] > (a.values[0] ?? -1) ? b : a);
   return h('figure', { class: 'plot' },
     s('svg', { class: 'scale', width: gutter, height: bottom + 24, 'aria-hidden': 'true' },

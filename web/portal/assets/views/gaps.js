@@ -7,5 +7,5 @@ import { h, time, word } from '../dom.js';
 /** @type {(records: string, gaps: Gaps) => unknown} */
 export const gapNotes = (records, { silent = [], completeSince }) => [
   silent.map(({ node, problem }) => h('p', null, word(`The ${records} of node ${node} are missing: ${problem}.`, 'warn'))),
-  completeSince && h('p', { class: 'soft' }, `A node has kept its ${records} only since `, time(completeSince), '.'),
+  completeSince && h('p', { class: 'soft' }, `Some ${records} before `, time(completeSince), ' may be missing: a node started then.'),
 ];

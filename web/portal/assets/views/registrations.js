@@ -46,7 +46,8 @@ export const drawUnknownNames = history => [
   backTo('/users', 'SIP users'),
   head('Unknown names'),
   panel('Refused registrations',
-    table('Phones with a mistyped username show here, and so do scanners.', [nameColumn, ...columns.filter(([title]) => title !== 'Event')],
+    table('Phones with a mistyped username show here, and so do scanners.',
+      [nameColumn, ...columns.filter(([title]) => title !== 'Event')],
       history.items, 'No attempt with an unknown name is known from the last 48 hours.'),
     gapNotes('entries', history)),
 ];
