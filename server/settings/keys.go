@@ -312,7 +312,7 @@ func keys(c *server.Config, l *Log) []key {
 			"http://127.0.0.1:4318; each call becomes a trace with the call's id. Empty: none"},
 		{sectionObserve, "traces-percent", &c.Observers.TracesPercent, "`PERCENT` of calls to trace, 1 to 100; the same at all nodes"},
 		{sectionObserve, "hep", &c.Observers.HEP, "`HOST:PORT` of a capture server, such as Homer, that gets a copy of all SIP by HEPv3 " +
-			"over UDP, with the DTMF digits in INFO masked. Empty: none"},
+			"over UDP, with secrets masked. Empty: none"},
 		{sectionObserve, "hep-agent", &c.Observers.HEPAgent, "capture agent id (`NUMBER`) of the node, which the capture server shows"},
 		{sectionObserve, "hep-key-file", &c.Observers.HEPKeyFile, "`FILE` with the capture server's authentication key; empty: none"},
 

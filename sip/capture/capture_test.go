@@ -47,7 +47,7 @@ func TestPacket(t *testing.T) {
 		{"[2001:db8::1]:5060", "[2001:db8::2]:5070", true, familyIPv6, chunkSource6},
 	} {
 		from, to := netip.MustParseAddrPort(c.from), netip.MustParseAddrPort(c.to)
-		got := chunks(t, s.encode(packet{at, c.tcp, from, to, []byte("OPTIONS sip:x SIP/2.0\r\n\r\n")}))
+		got := chunks(t, s.encode(packet{at, c.tcp, from, to, []byte("OPTIONS sip:x SIP/2.0\r\n\r\n"), ""}))
 		protocol := byte(protocolUDP)
 		if c.tcp {
 			protocol = protocolTCP
@@ -68,19 +68,20 @@ func TestPacket(t *testing.T) {
 	}
 }
 
-// An access code that is sent by INFO does not leave the node.
-func TestDigitsAreNotCopied(t *testing.T) {
-	info := "INFO sip:b@192.0.2.1 SIP/2.0\r\nCSeq: 12 INFO\r\n\r\nSignal=7\r\nDuration=160\r\n"
-	if got := string(redacted([]byte(info))); got != strings.Replace(info, "Signal=7\r\nDuration=160", "Signal=x\r\nDuration=xxx", 1) {
-		t.Errorf("%q", got)
-	}
-	head := "INFO sip:b@192.0.2.1 SIP/2.0\r\nContent-Type: audio/telephone-event\r\n\r\n"
-	if got := string(redacted([]byte(head + "\x07\x8a\x05\x00"))); got != head+"xxxx" {
-		t.Errorf("a telephone event is copied as %q, want it masked", got)
-	}
-	invite := "INVITE sip:b@192.0.2.1 SIP/2.0\r\n\r\nm=audio 4000"
-	if got := string(redacted([]byte(invite))); got != invite {
-		t.Errorf("%q", got)
+func TestCopiesAreMaskedAndCorrelated(t *testing.T) {
+	here := netip.MustParseAddrPort("192.0.2.1:5060")
+	firstLegs := map[string]string{"b": "a", "c": strings.Repeat("a", maxCorrelation+1)}
+	const head = "INVITE sip:x SIP/2.0\r\nConclave-Code: 1234\r\nCall-ID: "
+	s := New(Config{Clock: clockwork.NewFakeClock(), Correlation: func(raw []byte) string { return firstLegs[string(raw[len(head):])] }})
+	for callID, want := range map[string]string{"a": "", "b": "a", "c": ""} {
+		s.Message("UDP", here, here, []byte(head+callID))
+		got := chunks(t, s.encode(<-s.queue))
+		if id, has := got[0x0011]; string(id) != want || has != (want != "") {
+			t.Errorf("leg %s has the correlation id %q (%t), want %q", callID, id, has, want)
+		}
+		if payload := string(got[chunkPayload]); payload != strings.Replace(head, "1234", "xxxx", 1)+callID {
+			t.Errorf("the payload is %q", payload)
+		}
 	}
 }
 
@@ -110,24 +111,5 @@ func TestQueue(t *testing.T) {
 	go func() { done <- s.feed(ctx, conn) }()
 	if err := <-done; err != nil || s.Sent() != maxWaiting {
 		t.Errorf("%d were sent, %v", s.Sent(), err)
-	}
-}
-
-func TestSecretsAreNotCopied(t *testing.T) {
-	for _, line := range []string{"Conclave-Link: secret", "conclave-code:secret", "Conclave-Seat: secret", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:secret", "a=ice-pwd:secret",
-		"Contact: <sip:a@b;PN-PRID=secret:voip&secret:remote;pn-provider=apns>", "m: <sip:a@b>;pn-tok=secret"} {
-		message := "INVITE sip:room@example.com SIP/2.0\r\n" + line + "\r\nkept\r\n"
-		if got := string(redacted([]byte(message))); strings.Contains(got, "secret") || len(got) != len(message) || !strings.HasSuffix(got, "\r\nkept\r\n") {
-			t.Errorf("%q", got)
-		}
-	}
-}
-
-func TestChatIsNotCopied(t *testing.T) {
-	for _, contentType := range []string{"application/conclave-wish", "application/conclave-scene+json"} {
-		head, body := "INFO sip:room@example.com SIP/2.0\r\nContent-Type: "+contentType+"\r\n\r\n", `{"text":"Grüße"}`
-		if got := string(redacted([]byte(head + body))); got != head+strings.Repeat("x", len(body)) {
-			t.Errorf("%q", got)
-		}
 	}
 }

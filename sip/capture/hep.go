@@ -23,6 +23,7 @@ const (
 	chunkAgent       = 0x000c // 32 bits
 	chunkKey         = 0x000e
 	chunkPayload     = 0x000f
+	chunkCorrelation = 0x0011
 	chunkNode        = 0x0013
 )
 
@@ -36,18 +37,23 @@ const (
 // maxPayload keeps a packet within one UDP datagram. Of a longer message the rest is cut off.
 const maxPayload = 65000
 
+// maxCorrelation fits beside the longest payload. A caller chooses its Call-ID, and must not make packets too long to send.
+const maxCorrelation = 256
+
 // packet is one SIP message for the capture server.
 type packet struct {
 	at       time.Time
 	tcp      bool
 	from, to netip.AddrPort
 	raw      []byte
+	// correlation joins the legs of a call. Without it, heplify-server takes the message's own Call-ID, which is right for a first leg.
+	correlation string
 }
 
 // encode makes a HEPv3 packet.
 func (s *Sender) encode(p packet) []byte {
 	raw := p.raw[:min(len(p.raw), maxPayload)]
-	b := make([]byte, 6, 160+len(s.config.Key)+len(s.config.Node)+len(raw))
+	b := make([]byte, 6, 160+len(s.config.Key)+len(s.config.Node)+len(p.correlation)+len(raw))
 	copy(b, "HEP3")
 	family, source, target := byte(familyIPv4), uint16(chunkSource4), uint16(chunkTarget4)
 	if p.from.Addr().Is6() {
@@ -71,6 +77,9 @@ func (s *Sender) encode(p packet) []byte {
 		b = chunk(b, chunkKey, []byte(s.config.Key))
 	}
 	b = chunk(b, chunkNode, []byte(s.config.Node))
+	if p.correlation != "" && len(p.correlation) <= maxCorrelation {
+		b = chunk(b, chunkCorrelation, []byte(p.correlation))
+	}
 	b = chunk(b, chunkPayload, raw)
 	binary.BigEndian.PutUint16(b[4:], uint16(len(b)))
 	return b

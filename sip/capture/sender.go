@@ -1,17 +1,17 @@
 package capture
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net"
 	"net/netip"
-	"regexp"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/sip/capture/siptext"
 )
 
 const (
@@ -31,6 +31,8 @@ type Config struct {
 	Node   string // the node's name
 	Clock  clockwork.Clock
 	Logger hclog.Logger
+	// Correlation returns the Call-ID of a call's first leg for a message of a later leg, or else "". It may be nil, and must not block.
+	Correlation func(raw []byte) string
 }
 
 // Sender sends copies of SIP messages. Make one with New; call Run.
@@ -45,7 +47,10 @@ func New(c Config) *Sender { return &Sender{config: c, queue: make(chan packet, 
 
 // Message queues a copy of a SIP message that was received or is about to be sent. It does not block.
 func (s *Sender) Message(network string, from, to netip.AddrPort, raw []byte) {
-	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: redacted(raw)}
+	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: siptext.Masked(raw)}
+	if s.config.Correlation != nil {
+		p.correlation = s.config.Correlation(raw)
+	}
 	select {
 	case s.queue <- p:
 	default:
@@ -135,33 +140,4 @@ func (s *Sender) discard(ctx context.Context, d time.Duration) {
 			s.dropped.Add(1)
 		}
 	}
-}
-
-// secrets matches SRTP keys, ICE passwords, and a browser's credentials for a room.
-var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Conclave-(?:Link|Code|Seat):)([^\r\n]*)`)
-
-// pushTokens matches the tokens of mobile apps, as in RFC 8599 and as older apps send them.
-var pushTokens = regexp.MustCompile(`(?i);\s*pn-(?:prid|tok)=([^;>\s]*)`)
-
-// opaqueInfo matches the types of INFO whose whole body is masked: a browser's may carry chat messages, and a telephone event is binary.
-var opaqueInfo = regexp.MustCompile(`(?i)application/conclave-|audio/telephone-event`)
-
-// redacted returns a copy of a message without its secrets, and without DTMF digits in INFO, which may be an access code.
-func redacted(raw []byte) []byte {
-	text := bytes.Clone(raw)
-	for _, at := range append(secrets.FindAllSubmatchIndex(text, -1), pushTokens.FindAllSubmatchIndex(text, -1)...) {
-		copy(text[at[2]:at[3]], bytes.Repeat([]byte("x"), at[3]-at[2])) // so Content-Length stays right
-	}
-	if !bytes.HasPrefix(text, []byte("INFO ")) {
-		return text
-	}
-	if head, body, found := bytes.Cut(text, []byte("\r\n\r\n")); found {
-		masksAll := opaqueInfo.Match(head)
-		for i, b := range body {
-			if masksAll || b >= '0' && b <= '9' || b == '*' || b == '#' {
-				body[i] = 'x'
-			}
-		}
-	}
-	return text
 }
