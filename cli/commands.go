@@ -9,7 +9,7 @@ func Commands() []*cobra.Command {
 		officeCommand(), retentionCommand(), emergencyCommand(),
 		groupsCommand(),
 		presenceCommand(),
-		personalDataCommand(), holdsCommand(),
+		personalDataCommand(), holdsCommand(), capturesCommand(),
 		voiceMailCommand(),
 		transcriptsCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),

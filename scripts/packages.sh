@@ -3,7 +3,7 @@
 
 needed=(sip-tester baresip baresip-ffmpeg linphone-cli ffmpeg sox flite espeak-ng postgresql pgbouncer freeradius kamailio
 	kamailio-tls-modules rtpengine-daemon coturn python3-aiosmtpd prometheus iproute2 nftables jq g++ libopus0 libspeex1 libbcg729-0
-	libspandsp-dev nginx-light pebble)
+	libspandsp-dev nginx-light pebble tshark sngrep)
 command -v npm >/dev/null || needed+=(npm)
 # Releases differ in these. One is needed.
 libavcodec=(libavcodec61 libavcodec60 libavcodec59)

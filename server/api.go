@@ -48,6 +48,7 @@ func (n *Node) newAPI() http.Handler {
 		Codecs:    nodes.Codecs(n.audio.Codecs),
 		Languages: n.prompts.Languages,
 
+		Captures:    n.captures,
 		Cluster:     n.apiCluster(),
 		OfficeState: n.office.State,
 		Mailboxes:   n.office.Mailboxes,

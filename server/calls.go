@@ -157,6 +157,6 @@ func (n *Node) openOffice() (err error) {
 	if n.office, err = office.New(c); err != nil {
 		return err
 	}
-	n.storage.OpenPersonalData(n.office.State, n.integrations.Events.Erase, n.calls.Registrar.History.Erase)
+	n.storage.OpenPersonalData(n.office.State, n.integrations.Events.Erase, n.calls.Registrar.History.Erase, n.captures.Recorder.Erase)
 	return n.opened(n.office, nil)
 }

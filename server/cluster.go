@@ -60,6 +60,7 @@ func (n *Node) serveCluster(context.Context) error {
 	n.recordings.Serve(orders)
 	n.cluster.ShareClients(n.integrations.Clients)
 	n.cluster.ShareEvents(n.integrations.Events)
+	n.captures.Join(n.cluster.Captures())
 	n.storage.Coherence.Join(n.cluster.Coherence())
 	return errors.Join(n.storage.Mirror.Join(n.cluster.Coherence(), n.storage.Journal.Copies()), n.openCallFailover(n.checked))
 }

@@ -30,6 +30,7 @@ import (
 	"github.com/conclave-voice/conclave/server/recordings"
 	"github.com/conclave-voice/conclave/server/speech"
 	"github.com/conclave-voice/conclave/server/storage"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -52,6 +53,7 @@ type Node struct {
 	storage      *storage.System
 	integrations *integrations.System
 	observers    observers.System
+	captures     *ondemand.Coordinator
 	charging     *charging.System
 	audio        *audio.System
 	recordings   *recordings.System

@@ -103,6 +103,7 @@ func (n *Node) addCalls(l *component.List) {
 	if n.observers.Capture != nil {
 		l.Add("capture", n.observers.Capture.Run)
 	}
+	l.Add("captures on demand", n.captures.Recorder.Run)
 	l.Add("registrations", n.bindings.Run)
 	l.Add("SIP", n.sip.Run)
 	if n.cluster != nil {

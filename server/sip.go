@@ -35,9 +35,7 @@ func (n *Node) bindSIP(ctx context.Context) (err error) {
 		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)},
 		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}
 	config.SparesUrgent = func() bool { return n.joined.Load() && n.ready.Load() && !n.draining.Load().Removed }
-	if n.observers.Capture != nil {
-		config.Mirror = n.observers.Capture.Message
-	}
+	config.Mirror = n.mirror
 	if n.cluster != nil {
 		config.Nodes = n.cluster.Encryption().Certificates
 		config.Elsewhere = n.moving.Elsewhere

@@ -133,6 +133,7 @@ func (n *Node) openIntegrations(ctx context.Context) (err error) {
 	if err := n.opened(n.observers.Tracer, err); err != nil {
 		return err
 	}
+	n.captures = n.newCaptures()
 	n.integrations, err = integrations.New(integrations.Config{Settings: n.config.Integrations, TTS: n.checked.speech, Place: n.run.Place,
 		Storage: n.storage, IsOwn: n.own.has, Clock: n.clock, Logger: n.logger})
 	return n.opened(n.integrations, err)

@@ -40,6 +40,7 @@ import (
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
@@ -170,6 +171,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 			func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }),
 		Realm:            "conclave",
 		CustomerSIPUsers: 100,
+		Captures:         &ondemand.Coordinator{Recorder: ondemand.NewRecorder(ondemand.Config{Clock: f.clock})},
 		LinkKeys:         func() [][]byte { return [][]byte{[]byte("what the nodes share")} },
 		Open:             open, Guard: guard, Clock: f.clock, Logger: hclog.New(&hclog.LoggerOptions{Output: f.log, Level: hclog.Debug})}
 	f.config.OfficeState, err = officestate.Open(officestate.Config{Clock: f.clock, Logger: hclog.NewNullLogger()})

@@ -25,6 +25,7 @@ var portalModules = map[string]string{
 	"views/spreadsheets.js": `export-accounts import-accounts export-customers import-customers export-numbers import-numbers export-rooms
 		import-rooms export-sip-users import-sip-users`,
 
+	"views/captures.js":  "start-capture list-captures stop-capture download-capture remove-capture",
 	"views/holds.js":     "list-holds add-hold remove-hold",
 	"views/retention.js": "get-retention edit-retention list-customer-retention get-customer-retention edit-customer-retention",
 
@@ -93,7 +94,7 @@ var withoutAPage = map[string]string{
 	"for files in git":      "export-configuration apply-configuration",
 	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
-		get-site list-ad-hoc-conferences`,
+		get-site get-capture list-ad-hoc-conferences`,
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",

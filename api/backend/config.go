@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/replication/officestate"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
@@ -95,6 +96,8 @@ type Config struct {
 	Groups *groups.State
 	// LinkKeys sign call links, links to rooms and the sessions of SIP users.
 	LinkKeys weblink.Keys
+	// Captures controls SIP captures on demand.
+	Captures *ondemand.Coordinator
 	// TestCalls places test calls through carriers.
 	TestCalls TestCalls
 	// Webhooks restricts the addresses that customers' URLs may have.

@@ -67,6 +67,7 @@ type Copy interface {
 	AccountFinder
 	GroupFinder
 	store.BrandReader
+	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)

@@ -24,7 +24,7 @@ var notConfiguration = map[string][]string{
 	"calls and conferences": {"/Accounts/", "/calls/", "/conferences/", "/participants/", "/test-calls", "/applications/{application}/client",
 		"make-call", "connect-numbers", "take-next-caller", "call-into-room", "block-account"},
 	"money and records": {"/billing/", "/erasures", "/personal-data/", "/recordings/", "/transcripts/", "top-up", "refund", "adjust"},
-	"running the nodes": {"/cluster/", "/journal/", "/nodes/", "/sites/", "/setup"},
+	"running the nodes": {"/captures", "/cluster/", "/journal/", "/nodes/", "/sites/", "/setup"},
 	"what users and members set": {"/session", "/sip-users/{username}/mailbox/messages", "/sip-users/{username}/mailbox/greeting",
 		"/sip-users/{username}/mailbox/pin", "edit-forwarding", "edit-speed-dials", "put-agent-login", "put-night-key", "set-room-owner"},
 	"messages, trials and new secrets": {"invite-person", "send-invitation", "make-join-link", "test-webhook", "check-script", "try-prompt",

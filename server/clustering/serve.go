@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/screening/lockouts"
 	"github.com/conclave-voice/conclave/sites/coherence"
@@ -114,6 +115,11 @@ func (c *Cluster) Registrars() phonerpc.Registrars {
 // Office connects the office features to the other nodes.
 func (c *Cluster) Office() *phonerpc.Office {
 	return &phonerpc.Office{Topology: c.Map, Client: c.client, Server: c.server, Clock: c.clock}
+}
+
+// Captures connects SIP captures on demand to the other nodes.
+func (c *Cluster) Captures() ondemand.Cluster {
+	return ondemand.Cluster{View: c.View, Reachable: c.Map.Reachable, Client: c.client, Server: c.server}
 }
 
 // Leasing lets nodes recall one another's leases.

@@ -28,6 +28,7 @@ import (
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/office/park"
 	"github.com/conclave-voice/conclave/office/pickup"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/sites/journalcopies"
 	"github.com/conclave-voice/conclave/store"
@@ -85,6 +86,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.Office().ServePhones(nil)
 	new(park.Application).Join(park.Cluster{}, c.server)
 	new(pickup.Application).Join(pickup.Cluster{}, c.server)
+	new(ondemand.Coordinator).Join(c.Captures())
 	clips.Serve(c.server, nil)
 
 	types := map[string]reflect.Type{}

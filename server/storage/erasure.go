@@ -14,11 +14,11 @@ import (
 const ErasuresDir = "erasures"
 
 // OpenPersonalData sets PersonalData, once the other holders of such data exist.
-func (s *System) OpenPersonalData(office *officestate.State, events, registrations personal.Holder) {
+func (s *System) OpenPersonalData(office *officestate.State, inMemory ...personal.Holder) {
 	rows := sqlstore.NewPersonalData(s.Store, s.config.Place.Node)
 	s.PersonalData = backend.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
 		Dir: filepath.Join(s.config.DataDir, ErasuresDir), Store: rows,
-		Holders:  []personal.Holder{personaldata.Holder(office), events, registrations, s.Journal.DeadLetterHolder()},
+		Holders:  append([]personal.Holder{personaldata.Holder(office), s.Journal.DeadLetterHolder()}, inMemory...),
 		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() }, Confirm: s.Failover.Confirm,
 		Clock: s.config.Clock, Logger: s.config.Logger.Named("erasure"),
 	})}

@@ -33,6 +33,8 @@ var (
 	Pebble       = Tool{"pebble", "pebble"}
 	NPM          = Tool{"npm", "npm"}
 	Pocketsphinx = Tool{"pocketsphinx_continuous", "pocketsphinx"}
+	Tshark       = Tool{"tshark", "tshark"}
+	Sngrep       = Tool{"sngrep", "sngrep"}
 	Janus        = Tool{"janus", "janus"}
 	Nftables     = Tool{"nft", "nftables"}
 	RTPEngine    = Tool{"rtpengine", "rtpengine-daemon"}

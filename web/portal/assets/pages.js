@@ -59,6 +59,7 @@ export const pages = Object.entries({
     { name: 'carriers', title: 'Carriers', icon: 'carrier', roles: operator, module: () => import('./views/carriers.js') },
     { name: 'call-rules', title: 'Call rules', parent: 'carriers', roles: operator, module: () => import('./views/callrules.js') },
     { name: 'push-gateways', title: 'Push gateways', parent: 'carriers', roles: operator, module: () => import('./views/push.js') },
+    { name: 'captures', title: 'SIP captures', icon: 'capture', roles: operator, module: () => import('./views/captures.js') },
     { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
   ],
   Administration: [

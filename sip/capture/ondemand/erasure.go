@@ -1,0 +1,105 @@
+package ondemand
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/sip/capture/siptext"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
+)
+
+// maxLookups bounds the parties of one message whose customers are looked up, because a stranger can name thousands.
+const maxLookups = 16
+
+// parties returns the names and numbers in a message, with those in its body.
+func (m message) parties() (all []string) {
+	seen := map[string]bool{"": true}
+	add := func(party string) {
+		if !seen[party] {
+			seen[party], all = true, append(all, party)
+		}
+	}
+	add(string(siptext.Login(m.Text)))
+	for user := range siptext.URIs(m.Text) {
+		add(partyOf(user))
+	}
+	return all
+}
+
+// attribute notes whose users and numbers the new messages name, because a customer's erasure reaches only its own data. That cannot
+// wait for the erasure, by when they may have been removed.
+func (r *Recorder) attribute(ctx context.Context, c *recording) {
+	ctx, cancel := context.WithTimeout(ctx, tidyInterval)
+	defer cancel()
+	r.mu.Lock()
+	messages := c.after(c.attributed)
+	r.mu.Unlock()
+	customers := map[string]store.CustomerID{}
+	for _, m := range messages {
+		parties := m.parties()
+		for _, party := range parties[:min(len(parties), maxLookups)] {
+			if _, known := customers[party]; known {
+				continue
+			}
+			customer, err := r.config.CustomerOf(ctx, party)
+			if err != nil {
+				return // the next round continues here
+			}
+			customers[party] = customer
+		}
+		r.mu.Lock()
+		for _, party := range parties {
+			if customer := customers[party]; customer != "" && !slices.Contains(m.dialog.customers, customer) {
+				m.dialog.customers = append(m.dialog.customers, customer)
+			}
+		}
+		c.attributed = m.Seq
+		r.mu.Unlock()
+	}
+}
+
+// Erase is a personal.Holder. It deletes the captures of a subject, and from other captures the dialogs that name it.
+// It counts nothing, because customers must not learn of captures.
+func (r *Recorder) Erase(set personal.Set, dryRun bool) (personal.Counts, error) {
+	if dryRun {
+		return nil, nil
+	}
+	for _, c := range r.current() {
+		if t := c.Spec.Target; len(set.Concerning(t.Customer, c.Spec.Start, t.UserKey, cmp.Or(t.User, t.Number))) == 0 {
+			r.eraseDialogs(c, set)
+			continue
+		}
+		r.mu.Lock()
+		r.remove(c.Spec.ID)
+		r.mu.Unlock()
+	}
+	return nil, nil
+}
+
+func (r *Recorder) eraseDialogs(c *recording, set personal.Set) {
+	r.mu.Lock()
+	messages := c.messages
+	r.mu.Unlock()
+	erased := map[*dialog]bool{}
+	for _, m := range messages {
+		erased[m.dialog] = erased[m.dialog] || r.concerns(set, m)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(c.dialogs, func(_ string, d *dialog) bool { return erased[d] })
+	c.messages = slices.DeleteFunc(slices.Clone(c.messages), func(m message) bool { return erased[m.dialog] })
+	c.Erased += c.Messages - len(c.messages)
+	c.Messages = len(c.messages)
+}
+
+func (r *Recorder) concerns(set personal.Set, m message) bool {
+	r.mu.Lock()
+	customers := append([]store.CustomerID{""}, m.dialog.customers...)
+	r.mu.Unlock()
+	parties := strings.Join(m.parties(), ",")
+	return slices.ContainsFunc(customers, func(c store.CustomerID) bool { return len(set.Concerning(c, m.At, "", parties)) > 0 })
+}
