@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/link"
+	"github.com/conclave-voice/conclave/sip/capture/ondemand"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/screening/lockouts"
 	"github.com/conclave-voice/conclave/sites/coherence"
@@ -120,6 +121,11 @@ func (c *Cluster) Office() *phonerpc.Office {
 // Carriers lets nodes add up their figures of carriers.
 func (c *Cluster) Carriers() trend.Cluster {
 	return trend.Cluster{Topology: c.Map, Client: c.client, Server: c.server}
+}
+
+// Captures connects SIP captures on demand to the other nodes.
+func (c *Cluster) Captures() ondemand.Cluster {
+	return ondemand.Cluster{View: c.View, Reachable: c.Map.Reachable, Client: c.client, Server: c.server}
 }
 
 // Leasing lets nodes recall one another's leases.
