@@ -19,7 +19,6 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/server/office"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -62,7 +61,6 @@ func (n *Node) openCalls(ctx context.Context) error {
 	}
 	n.trunks = trunk.NewRouteTable(n.storage.Reader, n.clock)
 	n.carrierTracker = trunk.NewCarrierHealth(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
-	n.messages = ladder.NewTracker(n.run.Node, n.clock)
 	processors := intake.NewProcessors(runtime.GOMAXPROCS(0))
 	n.intake = intake.NewQueue(func() bool { return processors.Busy() || n.audio.Filled() }, n.logger.Named("call"))
 	n.calls = callflow.New(n.callConfig(n.checked, challenger))
@@ -75,7 +73,7 @@ func (n *Node) openCalls(ctx context.Context) error {
 		SignOuts: websession.NewSignOuts(n.office.State)})
 	legs := leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine, Clock: n.clock, Logger: n.logger}
 	n.tests = &trunk.Tester{Legs: legs, Health: n.carrierTracker, Place: n.run.Place,
-		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
+		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.observers.Messages, Clock: n.clock, Logger: n.logger.Named("call")}
 	if n.config.Seed {
 		return n.openTestCallee(ctx, n.prompts, legs)
 	}
@@ -91,7 +89,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 		Legs:         leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine},
 		MediaTimeout: n.config.Calls.MediaTimeout,
 		Captions:     n.stt.Captions, RingTime: n.config.Calls.MaxRingTime,
-		Tracing: call.Tracing{Store: n.storage.Journal, Tracer: n.observers.Tracer, Messages: n.messages, Events: n.integrations.Events},
+		Tracing: call.Tracing{Store: n.storage.Journal, Tracer: n.observers.Tracer, Messages: n.observers.Messages, Events: n.integrations.Events},
 		Admission: callflow.Admission{
 			Realm: n.config.Calls.Realm, Challenger: challenger, Guard: n.guard, Applications: n.storage.Reader, LinkKeys: n.links,
 			Country: s.country, IMSPeers: s.imsPeers, Own: n.own.has, MaxCalls: n.config.Calls.MaxCalls, Refuses: n.refuses,

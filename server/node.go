@@ -31,7 +31,6 @@ import (
 	"github.com/conclave-voice/conclave/server/speech"
 	"github.com/conclave-voice/conclave/server/storage"
 	"github.com/conclave-voice/conclave/sip/capture/ondemand"
-	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -76,7 +75,6 @@ type Node struct {
 	trunks         *trunk.RouteTable
 	carrierTracker *trunk.CarrierHealth
 	bindings       *registrar.File
-	messages       *ladder.Tracker
 	links          weblink.Keys
 
 	sip        *signaling.Endpoint

@@ -31,7 +31,7 @@ func (n *Node) bindSIP(ctx context.Context) (err error) {
 	}
 	encryption := s.tls.config()
 	encryption.Trust = n.trunks.Trust
-	config := signaling.Config{Service: &n.service, Observe: n.messages.Observe, Listen: listen, TLS: encryption, Public: s.public,
+	config := signaling.Config{Service: &n.service, Observe: n.observers.Messages.Observe, Listen: listen, TLS: encryption, Public: s.public,
 		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)},
 		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}
 	config.SparesUrgent = func() bool { return n.joined.Load() && n.ready.Load() && !n.draining.Load().Removed }

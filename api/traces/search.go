@@ -42,7 +42,7 @@ func (h callResource) selectAny(ctx context.Context, scope store.Scope, f *store
 		return err
 	}
 	if !isNumber(text) { // a caller chooses its Call-ID, and must not hide the calls of a number by that
-		found, _, err := h.store.SearchCalls(ctx, scope, store.CallFilter{Key: text}, store.Page{Limit: 1})
+		found, _, err := h.store.SearchCalls(ctx, scope, store.CallFilter{Key: text, ByOperator: f.ByOperator}, store.Page{Limit: 1})
 		if err != nil || len(found) > 0 || uuid.Validate(text) == nil || isCallID(text) {
 			f.Key = text
 			return err

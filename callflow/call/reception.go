@@ -8,14 +8,20 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// receptionInterval is how often a leg's audio is checked. Its first fault is written at once, so that support sees it during the
-// call, and after a crash.
-const receptionInterval = 10 * time.Second
+const (
+	// receptionInterval is how often a leg's audio is checked. A fault is written at once, so that support sees it during the call, and
+	// after a crash.
+	receptionInterval = 10 * time.Second
+	// maxInterimReports is even, so that a caller who mutes again and again ends without a fault.
+	maxInterimReports = 8
+)
 
 // reception is the state of the reports on a leg's audio at this node.
 type reception struct {
-	since time.Time // the answer or the failover; zero if the leg gets no report
-	due   time.Time // of the next check; zero after a fault
+	since   time.Time // the answer or the failover; zero if the leg gets no report
+	due     time.Time // of the next check
+	faulty  bool      // in the last report
+	reports uint8
 }
 
 // beginReception skips the legs of a hairpin, whose audio stays in the node.
@@ -33,12 +39,13 @@ func (c *Call) measureReception() mediastats.Reception {
 }
 
 func (c *Call) checkReception(now time.Time) {
-	if due := c.reception.due; due.IsZero() || now.Before(due) {
+	s := &c.reception
+	if s.since.IsZero() || now.Before(s.due) || s.reports == maxInterimReports {
 		return
 	}
-	c.reception.due = now.Add(receptionInterval)
-	if r := c.measureReception(); r.Inbound().IsFault() || r.Outbound().IsFault() {
-		c.reception.due = time.Time{}
+	s.due = now.Add(receptionInterval)
+	if r := c.measureReception(); s.faulty != (r.Inbound().IsFault() || r.Outbound().IsFault()) {
+		s.faulty, s.reports = !s.faulty, s.reports+1
 		c.note(mediastats.Step, OK, r.Encode())
 		c.writeNotes(false)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/server/component"
 	"github.com/conclave-voice/conclave/server/flagvalue"
 	"github.com/conclave-voice/conclave/sip/capture"
+	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/version"
 )
@@ -66,17 +67,20 @@ func (c Settings) Check() (o Checked, err error) {
 type System struct {
 	Tracer  *tracing.Tracer
 	Capture *capture.Sender
+	// Messages has the ladders of calls, and is never nil.
+	Messages *ladder.Tracker
 }
 
 // New returns the clients of a node. Close the tracer.
 func New(ctx context.Context, c Checked, place store.Place, clock clockwork.Clock, logger hclog.Logger) (s System, err error) {
+	s.Messages = ladder.NewTracker(place.Node, clock)
 	if c.collector != "" {
 		s.Tracer, err = tracing.New(ctx, tracing.Config{Collector: c.collector, Percent: c.TracesPercent, Place: place,
 			Version: version.Number(), Logger: logger.Named("traces")})
 	}
 	if c.HEP != "" {
 		s.Capture = capture.New(capture.Config{Server: c.HEP, Agent: uint32(c.HEPAgent), Key: c.hepKey, Node: place.Node, Clock: clock,
-			Logger: logger.Named("capture")})
+			Correlation: s.Messages.Correlation, Logger: logger.Named("capture")})
 	}
 	return s, err
 }

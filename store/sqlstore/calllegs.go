@@ -19,13 +19,17 @@ const (
 	byKey  = "SELECT call_id FROM call_step WHERE step = '" + store.KeyStep + "' AND detail"
 )
 
+// unindexedCustomer keeps SQLite from scanning all calls of a customer by their index, where a key finds a few.
+const unindexedCustomer = "customer_id || ''"
+
 // keyPaths are the access paths of store.CallFilter.Key. Only the beginning of a Call-ID is indexed, because PostgreSQL refuses a row
-// whose index entry is too long.
+// whose index entry is too long. A plain comparison of the whole column would make SQLite ignore that index.
 func keyPaths(key string) []test {
 	return []test{
 		{"id = ?", []any{key}},
 		{"id IN (" + byRoot + " = ?)", []any{key}},
-		{"id IN (SELECT id FROM call WHERE substr(sip_call_id, 1, 100) = ? AND sip_call_id = ?)", []any{fmt.Sprintf("%.100s", key), key}},
+		{"id IN (SELECT id FROM call WHERE substr(sip_call_id, 1, 100) = ? AND sip_call_id || '' = ?)",
+			[]any{fmt.Sprintf("%.100s", key), key}},
 		{"id IN (" + byKey + " = ?)", []any{store.DialogKey(key)}},
 	}
 }
@@ -93,7 +97,7 @@ func (s *Store) legsOf(ctx context.Context, sc store.Scope, roots []store.CallID
 	w.meet(test{"id IN (" + first.text + " UNION " + later.text + " UNION " + connected.text + ")",
 		slices.Concat(first.args, later.args, connected.args)})
 	w.meet(oneOf("id NOT", idsOfLegs(known)))
-	w.scope(sc, "customer_id || ''") // an expression, so that SQLite does not scan the customer's calls by their index
+	w.scope(sc, unindexedCustomer)
 	order := fmt.Sprint(" ORDER BY CASE WHEN answered_at = 0 THEN 1 ELSE 0 END, started_at, id LIMIT ", store.MaxLegs+1-len(known))
 	legs, err := all(ctx, s, "legs of a call", func(r scanner) (leg store.TracedLeg, err error) {
 		var packed string

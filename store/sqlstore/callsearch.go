@@ -117,6 +117,9 @@ func (c *callSearch) byRest() {
 	switch {
 	case c.filter.Key != "":
 		c.paths = keyPaths(c.filter.Key)
+		if c.scope.CustomerID != "" && !c.filter.ByOperator { // a match would confirm a guess of a hidden Call-ID
+			c.tests = append(c.tests, test{"concealed + guest = 0 OR id = ?", []any{c.filter.Key}})
+		}
 		if c.filter.Room != "" {
 			c.tests = append(c.tests, inRoom)
 		}
@@ -228,6 +231,10 @@ func (c *callSearch) read(ctx context.Context, last store.Call, looked int, test
 	if c.newest {
 		behind, order = "<", " ORDER BY started_at DESC, id DESC"
 	}
+	customer := "customer_id"
+	if c.filter.Key != "" {
+		customer = unindexedCustomer
+	}
 	var args []any
 	paths := make([]string, len(c.paths))
 	for i, way := range c.paths {
@@ -235,7 +242,7 @@ func (c *callSearch) read(ctx context.Context, last store.Call, looked int, test
 		if way.text != "" {
 			w.meet(way)
 		}
-		w.scope(c.scope, "customer_id").between("started_at", c.filter.From, c.filter.To)
+		w.scope(c.scope, customer).between("started_at", c.filter.From, c.filter.To)
 		if last.ID != "" {
 			w.meet(test{"(started_at, id) " + behind + " (?, ?)", []any{micros(last.StartedAt), last.ID}})
 		}

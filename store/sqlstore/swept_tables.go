@@ -30,7 +30,7 @@ type sweptTable struct {
 const abandonedAfter = 30 * 24 * time.Hour
 
 const (
-	callRows    = "3 + COALESCE((SELECT MAX(seq) FROM call_step WHERE call_id = call.id), 0)"
+	callRows    = "3 + (SELECT COUNT(*) FROM call_step WHERE call_id = call.id)"
 	callParties = "from_user || ',' || to_user"
 	stayParties = "caller || ',' || called"
 	// unsettledStays is an aggregate, so that no planner searches the open stays of all conferences.
@@ -83,7 +83,7 @@ func deleteCalls(p *pipeline, ids []string) {
 }
 
 func trimCall(p *pipeline, id string, rows int) {
-	p.exec("DELETE FROM call_step WHERE call_id = $1 AND seq > (SELECT MAX(seq) FROM call_step WHERE call_id = $1) - $2", id, rows)
+	p.exec("DELETE FROM call_step WHERE call_id = $1 AND seq IN (SELECT seq FROM call_step WHERE call_id = $1 ORDER BY seq DESC LIMIT $2)", id, rows)
 }
 
 // deleteConferences fails on a foreign key if one of them has got an open stay meanwhile.

@@ -31,8 +31,12 @@ func isOrphan(l v1.CallLeg, legs []v1.CallLeg) bool {
 	})
 }
 
-// together is the time within which the legs of a call follow the one that has ended it.
-const together = 5 * time.Second
+const (
+	// together is the time within which the legs of a call follow the one that has ended it.
+	together = 5 * time.Second
+	// afterFault is how long a party may listen to silence before it hangs up. The fault has then still ended the call.
+	afterFault = time.Minute
+)
 
 // end names the answered leg that has ended a call. The other legs have followed it, or have left earlier by a transfer.
 func end(answered []v1.CallLeg) string {
@@ -47,8 +51,10 @@ func end(answered []v1.CallLeg) string {
 	ends = preferably(ends, func(l v1.CallLeg) bool { return !endedBy(l, store.CausePeerLost) })
 	slices.SortStableFunc(ends, func(a, b v1.CallLeg) int { return a.EndedAt.Compare(b.EndedAt) })
 	last := ends[len(ends)-1].EndedAt
-	// A party that hears nothing after a fault hangs up, maybe before the fault has ended the other leg.
-	ends = preferably(only(ends, func(l v1.CallLeg) bool { return isFault(l) || last.Sub(l.EndedAt) <= together }), isFault)
+	ends = only(ends, func(l v1.CallLeg) bool {
+		return last.Sub(l.EndedAt) <= together || isFault(l) && last.Sub(l.EndedAt) <= afterFault
+	})
+	ends = preferably(ends, isFault)
 	l := preferably(preferably(ends, hasOwnReason), isExternal)[0]
 	lasted := length(l.EndedAt.Sub(answered[0].AnsweredAt))
 	switch {
@@ -69,7 +75,9 @@ func isFault(l v1.CallLeg) bool {
 // hasHungUp tells a party that has hung up from its peer, which we release with the same cause.
 func hasHungUp(l v1.CallLeg) bool {
 	_, released := lastStep(l, "release", l.Cause)
-	return endedBy(l, store.CauseHangup) && !released
+	closed, _ := lastStep(l, "unload", "ok") // a browser's tab
+	reloaded, _ := lastStep(l, "comeback", "ok")
+	return endedBy(l, store.CauseHangup) && (!released || closed.Seq > reloaded.Seq)
 }
 
 // hasOwnReason does the same for any cause.

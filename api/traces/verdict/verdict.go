@@ -23,7 +23,7 @@ func sentence(format string, args ...any) string {
 
 // length writes a duration as "42 s" or "3 min 5 s".
 func length(d time.Duration) string {
-	s := int(max(d, 0).Round(time.Second).Seconds())
+	s := int(max(d, 0).Seconds()) // whole seconds, as in usage records
 	switch {
 	case s <= 120:
 		return fmt.Sprintf("%d s", s)
