@@ -116,7 +116,7 @@ func printStory(t task, s v1.CallStory) error {
 }
 
 func audioCell(d v1.AudioDirection) string {
-	if d.Score == (v1.Score{}) {
+	if d.Score == (v1.Score{}) || d.MissingSeconds > 0 {
 		return d.Grade
 	}
 	return fmt.Sprintf("%s: MOS %.1f, %.0f %% loss", d.Grade, d.Score.MOS, 100*d.Score.Loss)

@@ -13,7 +13,8 @@ import (
 
 // newCaptures wires SIP captures on demand.
 func (n *Node) newCaptures() *ondemand.Coordinator {
-	config := ondemand.Config{Place: n.run.Place, Clock: n.clock, IsOwn: n.own.has, CustomerOf: n.customerOf}
+	config := ondemand.Config{Place: n.run.Place, Clock: n.clock, IsOwn: n.own.has, CustomerOf: n.customerOf,
+		Correlation: n.observers.Messages.Correlation}
 	return &ondemand.Coordinator{Recorder: ondemand.NewRecorder(config)}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"math"
 )
 
 // Root is the first leg of a call. Every leg that the call causes inherits it, through forks, forwardings, hairpins and transfers.
@@ -43,6 +44,18 @@ func DialogKey(sipCallID string) string {
 	sum := sha256.Sum256([]byte(sipCallID))
 	return hex.EncodeToString(sum[:16])
 }
+
+// CalleeStep is in the trace of a caller whose callee was not rung. Its detail is that user's name, and its outcome is the reason.
+const CalleeStep = "callee"
+
+const (
+	CalleeOffline     = "offline"
+	CalleeUndisturbed = "do-not-disturb"
+	CalleeForwards    = "forwards"
+)
+
+// IsTimed reports whether a step is numbered by its time.
+func (s CallStep) IsTimed() bool { return s.Seq > math.MaxInt32 }
 
 // MaxLegs bounds the legs that are read of one call. A queue that rings its agents for an hour makes more.
 const MaxLegs = 200

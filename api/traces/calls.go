@@ -140,7 +140,7 @@ func (h callResource) unrecordedCall(ctx context.Context, id store.CallID) (v1.C
 	defer cancel()
 	c, err := h.switchboard.Board().Find(ctx, callinfo.Filter{Scope: auth.CallerOf(ctx).Scope, Call: id})
 	if auth.CallerOf(ctx).Scope.CustomerID != "" { // only the record says whether it is a carrier's
-		c.SIPCallID = withoutHost(c.SIPCallID)
+		c.SIPCallID = unlessRevealing(c.SIPCallID)
 	}
 	call := store.Call{ID: c.ID, Root: c.Root, SIPCallID: c.SIPCallID, CustomerID: c.Customer, Direction: c.Direction, From: c.From, To: c.To,
 		Node: c.Node, StartedAt: c.StartedAt, AnsweredAt: c.AnsweredAt}

@@ -16,12 +16,7 @@ import (
 
 // legView returns a leg as a reader may see it, without its charges.
 func legView(reader store.Scope, leg store.TracedLeg) v1.CallLeg {
-	v := v1.CallLeg{Call: CallView(ShownCall(reader, leg.Call)), Kind: kindOf(leg), Steps: []v1.CallStep{}}
-	for _, s := range leg.Steps {
-		if IsForPeople(s) {
-			v.Steps = append(v.Steps, v1.CallStep{Seq: s.Seq, At: s.At, Step: s.Step, Outcome: s.Outcome, Detail: ShownDetail(reader, leg.Call, s)})
-		}
-	}
+	v := v1.CallLeg{Call: CallView(ShownCall(reader, leg.Call)), Kind: kindOf(leg), Steps: stepsOf(reader, leg)}
 	reception := mediastats.ReceptionIn(leg.Steps)
 	v.Audio = audioView(reception)
 	if !hidesPeer(reader, leg.Call) && v.Kind != v1.LegInternal && (reader.CustomerID == "" || v.Kind != v1.LegCarrier) {
@@ -33,6 +28,24 @@ func legView(reader store.Scope, leg store.TracedLeg) v1.CallLeg {
 	}
 	v.Party = partyOf(v)
 	return v
+}
+
+// stepsOf puts a timed step into its place, with the number of the step that follows it.
+func stepsOf(reader store.Scope, leg store.TracedLeg) []v1.CallStep {
+	steps := []v1.CallStep{}
+	for _, s := range leg.Steps {
+		if !IsForPeople(s) {
+			continue
+		}
+		v := v1.CallStep{Seq: s.Seq, At: s.At, Step: s.Step, Outcome: s.Outcome, Detail: ShownDetail(reader, leg.Call, s)}
+		place := len(steps)
+		for s.IsTimed() && place > 0 && (steps[place-1].At.After(s.At) || steps[place-1].Step == "end") {
+			place--
+			v.Seq = steps[place].Seq
+		}
+		steps = slices.Insert(steps, place, v)
+	}
+	return steps
 }
 
 func kindOf(leg store.TracedLeg) string {
@@ -104,7 +117,7 @@ func dialogsOf(leg store.TracedLeg) (dialogs []v1.CallDialog) {
 
 func audioView(r mediastats.Reception) v1.LegAudio {
 	direction := func(g mediastats.Grade, packets uint64, rated mediastats.Rating, missing int) v1.AudioDirection {
-		d := v1.AudioDirection{Grade: string(g), Packets: packets, JitterMs: rated.JitterMs}
+		d := v1.AudioDirection{Grade: string(g), Packets: packets, JitterMs: rated.JitterMs, RatedSeconds: int(rated.Seconds)}
 		if rated.Seconds > 0 {
 			d.Score = v1.Score{MOS: rated.MOS, WorstMOS: rated.WorstMOS, Loss: rated.Loss}
 		}

@@ -40,10 +40,12 @@ func hidesPeer(reader store.Scope, c store.Call) bool {
 	return hidesOrigin(reader, c) || hidesRoute(reader, c)
 }
 
-// withoutHost cuts the sender's host off a Call-ID (RFC 3261 section 8.1.1.4).
-func withoutHost(sipCallID string) string {
-	local, _, _ := strings.Cut(sipCallID, "@")
-	return ipAddress.ReplaceAllString(local, "")
+// unlessRevealing returns "" for a Call-ID that names its sender's host (RFC 3261 section 8.1.1.4).
+func unlessRevealing(sipCallID string) string {
+	if strings.Contains(sipCallID, "@") || ipAddress.MatchString(sipCallID) {
+		return ""
+	}
+	return sipCallID
 }
 
 // IsForPeople reports whether a step is shown as such. The others hold the ladder, the audio's figures and search keys.
@@ -56,7 +58,7 @@ func ShownCall(reader store.Scope, c store.Call) store.Call {
 	if hidesOrigin(reader, c) { // a Call-ID often has the sender's address or number
 		c.Source, c.SIPCallID = "", ""
 	} else if hidesRoute(reader, c) {
-		c.Source, c.SIPCallID = "", withoutHost(c.SIPCallID)
+		c.Source, c.SIPCallID = "", unlessRevealing(c.SIPCallID)
 	}
 	if c.Direction == call.Outbound {
 		c.To = reader.ShownNumber(c.To, c.Concealed)

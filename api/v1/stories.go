@@ -58,6 +58,7 @@ type AudioDirection struct {
 	Grade          string  `json:"grade" enum:"unknown,good,poor,stopped,none"`
 	Packets        uint64  `json:"packets,omitempty"`
 	Score          Score   `json:"score,omitzero" doc:"Absent if unknown"`
+	RatedSeconds   int     `json:"ratedSeconds,omitempty" doc:"The length of the audio that the score covers"`
 	JitterMs       float64 `json:"jitterMs,omitempty"`
 	MissingSeconds int     `json:"missingSeconds,omitempty" doc:"How long before the end it stopped"`
 }

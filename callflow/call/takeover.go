@@ -196,7 +196,7 @@ func (t *takeover) refusal() string {
 	if refused, is := errors.AsType[*signaling.StatusError](t.err); is {
 		return fmt.Sprintf("the endpoint refused the re-INVITE with %d", refused.Status)
 	}
-	return "the endpoint did not accept a re-INVITE"
+	return "our re-INVITE got no usable response"
 }
 
 // stays needs a Stay.

@@ -68,22 +68,33 @@ func (b *Base) note(step, outcome, detail string) {
 
 // writeNotes writes the notes and the new SIP messages without the record, which may be another node's by now.
 func (b *Base) writeNotes(last bool) {
-	t, n := &b.trace, b.Node
+	t := &b.trace
 	if detail := t.messages.Take(last); detail != "" {
 		b.note(ladder.Step, OK, detail)
 	}
 	var notes []store.CallStep
 	t.steps = slices.DeleteFunc(t.steps, func(s store.CallStep) bool {
-		if s.Seq > t.seq {
+		if s.IsTimed() {
 			notes = append(notes, s)
 		}
-		return s.Seq > t.seq
+		return s.IsTimed()
 	})
 	if len(notes) > 0 && t.queued != nil { // steps without a record would never expire
-		n.Write(outbox.Write{What: "notes of call " + string(b.Row.ID), Do: func(ctx context.Context) error {
-			return n.Tracing.Store.AppendCallSteps(ctx, notes)
-		}})
+		b.Node.appendSteps(notes...)
 	}
+}
+
+// AddStep adds a step to the trace of a call at any node, numbered as a note. It ignores the empty id. Any goroutine may call it.
+func (n *Node) AddStep(id store.CallID, step, outcome, detail string) {
+	if now := n.Clock.Now(); id != "" {
+		n.appendSteps(store.CallStep{CallID: id, Seq: now.UnixMicro(), At: now, Step: step, Outcome: outcome, Detail: detail})
+	}
+}
+
+func (n *Node) appendSteps(steps ...store.CallStep) {
+	n.Write(outbox.Write{What: "steps of call " + string(steps[0].CallID), Do: func(ctx context.Context) error {
+		return n.Tracing.Store.AppendCallSteps(ctx, steps)
+	}})
 }
 
 // Export sends the steps to OpenTelemetry as well, beginning with the first.

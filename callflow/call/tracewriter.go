@@ -1,7 +1,6 @@
 package call
 
 import (
-	"context"
 	"sync"
 	"time"
 
@@ -64,10 +63,7 @@ func (w *traceWriter) writeLate(before time.Time) {
 		if detail == "" {
 			continue
 		}
-		step := messageStep(c.id, c.seq+1, w.node.Clock.Now(), detail)
-		w.outbox.Put(outbox.Write{What: "last messages of call " + string(c.id), Do: func(ctx context.Context) error {
-			return w.node.Tracing.Store.AppendCallSteps(ctx, []store.CallStep{step})
-		}})
+		w.node.appendSteps(messageStep(c.id, c.seq+1, w.node.Clock.Now(), detail))
 	}
 }
 

@@ -172,7 +172,7 @@ func (a *attempt) dial() {
 	}
 	if answered {
 		if room := &a.in.Room; conference.PolicyOf(*room).TwoParty && room.Root.Call == "" { // the callee is its first party
-			room.Root = c.Root()
+			room.Root, room.FirstParty = c.Root(), c.Row.ID
 		}
 		c.Begin()
 		if a.mobile != nil {

@@ -1,8 +1,6 @@
 package outbound
 
 import (
-	"errors"
-
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/rights"
@@ -54,24 +52,13 @@ func (d *Dialer) callOut(want conference.CallOut) {
 	defer cancel()
 	if _, err := d.Invite(ctx, in); err != nil {
 		d.node.Logger.Info("dial-out refused", "room", want.Room.ID, "by", in.By, "reason", err)
-		d.traceRefusal(want.By, err)
+		d.traceRefusal(want.Room, err)
 		if want.Say != nil {
 			want.Say(RefusalPrompt(err))
 		}
 		if want.Failed != nil {
 			want.Failed(refusalEnding(err))
 		}
-	}
-}
-
-// traceRefusal tells the trace of a participant at this node why its call was not made. That call has no trace of its own.
-func (d *Dialer) traceRefusal(by store.ParticipantID, err error) {
-	why := call.Readable(err.Error())
-	if StatusOf(err) == 503 && !errors.Is(err, ErrNodeBusy) { // customers read traces, and the error may name the database
-		why = "technical problem; see the node's log"
-	}
-	if c := callOfParticipant(d.node, by); c != nil {
-		c.Do(func() { c.Step("dial", call.Refused, why) })
 	}
 }
 

@@ -219,6 +219,9 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	redirected, called := false, callee{d, in, permit.Target().User}
+	if len(branches) == 0 {
+		called.traceUnrung(store.CalleeOffline)
+	}
 	silence := called.silenceOf(branches)
 	result := d.ringBranches(permit, in, branches, called.ringTime(ctx, silence), func(r Rung) bool {
 		redirected = in.forked.claim == nil && d.followPhone(in, called.user, r)

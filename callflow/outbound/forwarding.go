@@ -66,7 +66,10 @@ func (c callee) forwardAlways(ctx context.Context, payer store.Account, target d
 	if c.destination(dialplan.ForwardAlways) == "" || c.dialer.Gate.Check(ctx, payer, target) != nil {
 		return "", false
 	}
-	return c.forward(ctx, dialplan.ForwardAlways)
+	if id, forwarded = c.forward(ctx, dialplan.ForwardAlways); forwarded {
+		c.traceUnrung(store.CalleeForwards)
+	}
+	return id, forwarded
 }
 
 // refuse ends the call as busy and reports true, if the user has turned do not disturb on.
@@ -74,6 +77,7 @@ func (c callee) refuse(permit *gate.Permit) bool {
 	if s := c.settings(); s == nil || !s.DoNotDisturb(c.in.Room.CustomerID, c.user) {
 		return false
 	}
+	c.traceUnrung(store.CalleeUndisturbed)
 	busy := store.Ending{Cause: store.CauseBusy, Status: 486}
 	c.dialer.endStay(permit, busy.Cause)
 	if !c.divert(busy, true) && c.in.OnOutcome != nil {

@@ -29,17 +29,12 @@ func (in *Invitation) recordUser(ctx context.Context, users directory.Directory,
 
 // userOfParticipant returns the SIP user whose phone is a participant at this node, or "".
 func userOfParticipant(node *call.Node, id store.ParticipantID) string {
-	c := callOfParticipant(node, id)
+	if id == "" {
+		return ""
+	}
+	c := node.Calls.Find(func(c *call.Call) bool { return c.Live() != nil && c.Live().Participant == id })
 	if c == nil {
 		return ""
 	}
 	return c.Live().User
-}
-
-// callOfParticipant returns nil unless the participant's call is at this node.
-func callOfParticipant(node *call.Node, id store.ParticipantID) *call.Call {
-	if id == "" {
-		return nil
-	}
-	return node.Calls.Find(func(c *call.Call) bool { return c.Live() != nil && c.Live().Participant == id })
 }

@@ -19,6 +19,8 @@ type Spec struct {
 	CallbackOf store.CallID `json:"CallbackOf,omitzero"`
 	// Root is that of the call for which a bridge or an ad-hoc conference was made. The calls into it inherit that.
 	Root store.Root `json:"Root,omitzero"`
+	// FirstParty is the leg for which a bridge was made. Its trace says why no second party was called.
+	FirstParty store.CallID `json:"FirstParty,omitzero"`
 	// Billed is set if AccountID pays for each participant's time in it.
 	Billed  bool    `json:"Billed,omitzero"`
 	Prompts Prompts `json:"Prompts,omitzero"`

@@ -69,7 +69,7 @@ func TestComplaintsAreAnswered(t *testing.T) {
 	d.finds("calls show "+refusedID, `The call was not connected: carrier Foxtrot at \S+ responded 503`, "phone of emma")
 	d.finds("calls show felix", `carrier Golf .* no common codec or encryption \(we offered G722\)`)
 	d.finds("calls show hugo", `charged 0.90 EUR .* billed as 120 s, at 0.40 a minute for the prefix 49171, .* connect fee of 0.10`)
-	d.finds("calls show greta", `the failover of the phone of greta .* after the loss of node alpha-3`)
+	d.finds("calls show greta", `the failover of the phone of greta .* after the loss of node alpha-3. It is behind a NAT`)
 }
 
 // helpDesk is a world with users and carriers, each of which has a phone of its own.

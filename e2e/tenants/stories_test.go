@@ -2,6 +2,7 @@ package tenants
 
 import (
 	"encoding/json"
+	"net"
 	"net/url"
 	"regexp"
 	"slices"
@@ -86,7 +87,7 @@ func TestAllLegsAreOneCall(t *testing.T) {
 			return calls{near, far}
 		},
 	}
-	cases := map[string]func(*world){"second carrier": findsEachAttempt, "two customers": showsOnlyOwnLegs}
+	cases := map[string]func(*world){"second carrier": findsEachAttempt, "two customers": showsOnlyOwnLegs, "no second leg": explainsUnmadeCalls}
 	for name, feature := range features {
 		cases[name] = func(w *world) {
 			f, outsider := w.firm(), w.outsider()
@@ -159,5 +160,48 @@ func showsOnlyOwnLegs(w *world) {
 		if found := list[v1.Call](w, b.token, "/calls?search="+url.QueryEscape(search)); len(found) > 0 {
 			w.Errorf("the callee's customer finds %+v by %s", found, search)
 		}
+	}
+}
+
+func explainsUnmadeCalls(w *world) {
+	f, outsider := w.firm(), w.outsider()
+	offline := f.user()
+	w.must(offline.line.Unregister(w.ctx))
+	w.send("", "PATCH /sip-users/"+offline.name, `{"voiceMail":"on"}`)
+	w.hangUp(outsider.dial(f.numberOf(offline.name)))
+	broke := f.user()
+	w.send("", "POST /accounts/"+f.account+"/ledger", `{"kind":"adjustment","amount":"-100","reason":"empty"}`)
+	if _, err := broke.try(outsider.name); err == nil {
+		w.Fatal("an empty account has called")
+	}
+	f.records()
+	for user, want := range map[string]string{offline.name: "had no registered phone. The call went to the mailbox", broke.name: "funds"} {
+		if story, text := w.story(f.token, user); !strings.Contains(story.Verdict, want) {
+			w.Errorf("the verdict %q lacks %q: %s", story.Verdict, want, text)
+		}
+	}
+}
+
+// A capture server joins the legs by the caller's Call-ID, which the callee must not get.
+func TestLegsAreCorrelatedInHEP(t *testing.T) {
+	t.Parallel()
+	server, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	w := newWorld(t, start(t, "--hep", server.LocalAddr().String()))
+	outsider := w.outsider()
+	near, far := w.firm().user().calls(outsider.name, outsider)
+	w.must(server.SetReadDeadline(time.Now().Add(time.Minute)))
+	var packet string
+	for buffer := make([]byte, 1<<16); !strings.Contains(packet, far.ID()); {
+		size, _, err := server.ReadFrom(buffer)
+		w.must(err)
+		packet = string(buffer[:size])
+	}
+	chunk := string([]byte{0, 0, 0, 0x11, 0, byte(6 + len(near.ID()))}) + near.ID()
+	if !strings.Contains(packet, chunk) || strings.Contains(far.Invite(), near.ID()) {
+		t.Errorf("the carrier's first message is mirrored as %q", packet)
 	}
 }

@@ -38,7 +38,7 @@ type AdHoc struct {
 func PairOf(c callinfo.Call, with string) conference.Spec {
 	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)
 	r.Name, r.TwoParty, r.MaxParticipants = c.From+" to "+with, true, 2
-	r.Root = c.Root.OrFirst(c.ID, c.SIPCallID)
+	r.Root, r.FirstParty = c.Root.OrFirst(c.ID, c.SIPCallID), c.ID
 	return r
 }
 

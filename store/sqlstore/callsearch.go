@@ -173,7 +173,7 @@ func (c *callSearch) test(causes bool) {
 		c.tests = append(c.tests, test{"user_key = ? OR user_key = '' AND ? IN (from_user, to_user)", []any{u.Key(), u.Username}})
 	}
 	if u := c.filter.Involving; u != nil {
-		c.tests = append(c.tests, involving(*u, c.filter.ByOperator))
+		c.tests = append(c.tests, involving(*u))
 	}
 	if c.filter.Unasked {
 		c.tests = append(c.tests, test{text: "sip_status <> 401"})
@@ -183,15 +183,12 @@ func (c *callSearch) test(causes bool) {
 	}
 }
 
-// involving is the test of store.CallFilter.Involving. Only an operator finds the calls in which the user has withheld its identity.
-func involving(u store.OwnedUser, byOperator bool) test {
-	t := test{"(customer_id = '' AND from_user = ? OR customer_id IN ('', ?) AND user_key = ? OR customer_id = ? AND " +
-		"(to_user IN (?, ?) OR user_key = '' AND from_user = ?))",
-		[]any{u.Username, u.CustomerID, u.Key(), u.CustomerID, u.Username, cmp.Or(u.Extension, u.Username), u.Username}}
-	if !byOperator {
-		t.text += " AND concealed = 0"
-	}
-	return t
+// involving is the test of store.CallFilter.Involving. A call that was refused early has no customer, and maybe only the claimed name.
+func involving(u store.OwnedUser) test {
+	const unrung = "EXISTS (SELECT 1 FROM call_step WHERE call_id = looked.id AND step = '" + store.CalleeStep + "' AND detail = ?)"
+	return test{"customer_id = '' AND (from_user = ? OR user_key = ?) OR customer_id = ? AND " +
+		"(user_key = ? OR concealed = 0 AND (to_user = ? OR user_key = '' AND from_user = ?) OR " + unrung + ")",
+		[]any{u.Username, u.Key(), u.CustomerID, u.Key(), u.Username, u.Username, u.Username}}
 }
 
 // from returns the matches after last, or from the start if that is zero. Each round scans ten times as many calls as the one before.

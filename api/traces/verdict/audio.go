@@ -35,7 +35,21 @@ func audio(legs []v1.CallLeg) []string {
 	if len(faults) > 0 {
 		return faults[:min(len(faults), maxAudioFaults)]
 	}
-	return faultless(legs)
+	return append(faultless(legs), pauses(legs)...)
+}
+
+// pauses names the parties that sent nothing for a while, which no score includes. That is normal in a call with a hold.
+func pauses(legs []v1.CallLeg) (text []string) {
+	const minSeconds = 10 // the last interval of up to 5 s is never rated
+	for _, l := range legs {
+		if _, held := lastStep(l, "hold", "ok"); held {
+			return nil
+		}
+		if rated := l.Audio.Inbound.RatedSeconds; rated > 0 && l.Audio.Seconds-rated >= minSeconds {
+			text = append(text, sentence("%s sent nothing for about %s, by a mute, silence suppression or a fault", l.Party, seconds(l.Audio.Seconds-rated)))
+		}
+	}
+	return text[:min(len(text), maxAudioFaults)]
 }
 
 func is(d v1.AudioDirection, grades ...mediastats.Grade) bool {
@@ -148,8 +162,12 @@ func faultless(legs []v1.CallLeg) []string {
 	if len(unreported) == 0 {
 		return []string{sentence("the audio was good in both directions%s", since)}
 	}
+	arrived := "reached " + parties(unreported)
+	if len(unreported) == len(legs) {
+		arrived = "arrived"
+	}
 	text := []string{sentence("the audio that we received was good%s", since),
-		sentence("whether ours reached %s is unknown, for lack of RTCP reports", parties(unreported))}
+		sentence("whether ours %s is unknown, for lack of RTCP reports", arrived)}
 	for _, l := range only(unreported, isBehindNAT) {
 		text = append(text, sentence("%s is behind a NAT, which may have dropped it: its SDP names %s, and we sent to %s",
 			l.Party, l.Audio.Signalled, l.Audio.Source))

@@ -2,6 +2,7 @@
 // may see them and in the order of their starts.
 //
 //	outcome.go   who ended the call, or why it was not connected
+//	course.go    where it went: to a room, or past a user's phones
 //	audio.go     whose audio was bad, or never arrived
 //	notes.go     failed attempts, transfers, failovers and charges
 //

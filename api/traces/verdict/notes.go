@@ -89,6 +89,9 @@ func charge(x v1.XDR, account string) string {
 			terms = append(terms, term.text)
 		}
 	}
+	if x.Service == string(store.ServiceOutgoing) {
+		x.Caller = cmp.Or(x.User, x.Caller)
+	}
 	text := sentence("account %s was charged %s %s (%s, %s to %s): %s were billed as %s, at %s", account, x.Amount, x.Currency, x.Service,
 		cmp.Or(x.Caller, store.Anonymous), x.Called, seconds(x.DurationSeconds), seconds(x.BilledSeconds), strings.Join(terms, ", "))
 	if x.Provisional && x.Correction.At.IsZero() {

@@ -63,9 +63,9 @@ func end(answered []v1.CallLeg) string {
 	case endedBy(l, store.CauseHangup):
 		return sentence("%s hung up after %s%s", l.Party, lasted, unusualCause(l))
 	case endedBy(l, store.CauseNodeFailure): // the record ends when the failover has given up, which is long after the audio
-		return sentence("the call was dropped: %s", reason(l))
+		return sentence("the call was dropped: %s", reason(l)) + natInFailover(l)
 	}
-	return sentence("the call of %s ended after %s: %s", l.Party, lasted, reason(l))
+	return sentence("we disconnected %s after %s: %s", l.Party, lasted, reason(l))
 }
 
 func isFault(l v1.CallLeg) bool {
@@ -113,9 +113,9 @@ func failure(legs []v1.CallLeg) string {
 		return sentence("the call was not connected: %s", refusal(l))
 	}
 	if l.SIPStatus == 0 {
-		return sentence("the call of %s was not connected: %s", l.Party, reason(l))
+		return sentence("%s was not connected: %s", l.Party, reason(l))
 	}
-	return sentence("we refused the call of %s with %d: %s", l.Party, l.SIPStatus, reason(l))
+	return sentence("we refused %s with %d: %s", l.Party, l.SIPStatus, reason(l))
 }
 
 // refusal says why an outbound leg was not answered.
@@ -204,6 +204,20 @@ func nodeFailure(l v1.CallLeg) string {
 	return fmt.Sprintf("a node failed, and no failover continued the leg of %s at node %s", l.Party, l.Node.Node)
 }
 
+// natInFailover returns a further sentence after a space, or "". The report on the audio is lost with the node, but the step of the
+// negotiation has the SDP's address too.
+func natInFailover(l v1.CallLeg) string {
+	for _, s := range l.Steps {
+		if _, address, found := strings.Cut(s.Detail, " to "); found && (s.Step == "answer" || s.Step == "early-media") {
+			l.Audio.Signalled = address
+		}
+	}
+	if !isBehindNAT(l) {
+		return ""
+	}
+	return " It is behind a NAT, which another node can pass only with a service address."
+}
+
 // loginFailures has the details of the step "digest".
 var loginFailures = map[string]string{
 	"wrong":   "its password or its user name is wrong",
@@ -239,8 +253,8 @@ var causes = map[store.ReleaseCause]string{
 	store.CauseNoMediaPath:   "the browser's audio never got through",
 	store.CauseError:         "a technical failure",
 	store.CauseClosed:        "the room's schedule had no conference at that time",
-	store.CauseBusy:          "the callee was busy, or did not want to be disturbed",
-	store.CauseNoAnswer:      "the callee had no registered phone, or did not answer",
+	store.CauseBusy:          "the callee was busy",
+	store.CauseNoAnswer:      "the callee was not reached",
 	store.CauseDeclined:      "the callee declined",
 	store.CauseNoNumber:      "the number does not exist",
 	store.CauseProgram:       "an application or a menu ended it",

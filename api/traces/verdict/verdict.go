@@ -12,7 +12,7 @@ import (
 
 // Of returns the verdict on a call, which has at least one leg.
 func Of(legs []v1.CallLeg) string {
-	return strings.Join(append([]string{outcome(legs)}, audio(legs)...), " ")
+	return strings.Join(slices.Concat([]string{outcome(legs)}, course(legs), audio(legs)), " ")
 }
 
 // sentence formats a sentence, which must begin with an ASCII letter.

@@ -41,8 +41,12 @@ func TestVerdicts(t *testing.T) {
 			"The phone of bob hung up after 60 s." + good},
 		{func(_, bob *v1.CallLeg) { bob.Cause, bob.EndedAt = "hangup", bob.EndedAt.Add(-time.Second) }, "The phone of bob hung up after 59 s." + good},
 		{func(ann, bob *v1.CallLeg) { ann.Cause, bob.Cause = "ended", "no-funds" },
-			"The call of the phone of bob ended after 60 s: the account's funds were used up." + good},
+			"We disconnected the phone of bob after 60 s: the account's funds were used up." + good},
 		{func(_, bob *v1.CallLeg) { bob.EndedAt = time.Time{} }, "The call is in progress. Its audio quality is unknown until its legs have ended."},
+		{func(ann, _ *v1.CallLeg) { ann.Audio.Inbound.RatedSeconds = 40 },
+			hungUp + good[1:] + " The phone of ann sent nothing for about 20 s, by a mute, silence suppression or a fault."},
+		{func(ann, _ *v1.CallLeg) { ann.Steps = []v1.CallStep{{Step: "code", Outcome: "wrong"}} },
+			hungUp + "It entered a wrong access code, and joined no room." + good},
 		{func(_, bob *v1.CallLeg) { bob.Audio = v1.LegAudio{} }, hungUp + "The audio quality of the phone of bob is unknown."},
 		{func(_, bob *v1.CallLeg) { bob.Audio.Outbound.Grade = "unknown" },
 			hungUp + "The audio that we received was good. Whether ours reached the phone of bob is unknown, for lack of RTCP reports."},
@@ -76,7 +80,7 @@ func TestWrongPassword(t *testing.T) {
 	ann := talked("ann", "in", "")
 	unanswered(&ann, "refused", 401)
 	ann.Steps = []v1.CallStep{{Step: "digest", Outcome: "refused", Detail: screening.Wrong.String()}}
-	if got := Of([]v1.CallLeg{ann}); got != "We refused the call of the phone of ann with 401: its password or its user name is wrong." {
+	if got := Of([]v1.CallLeg{ann}); got != "We refused the phone of ann with 401: its password or its user name is wrong." {
 		t.Error(got)
 	}
 }

@@ -72,7 +72,7 @@ func (f *forwarder) authorize(m *member.Member) error {
 		return err
 	}
 	room := outbound.ForwardingRoom(account, c.Target, c.Node.Place.Site)
-	room.FromConference, room.Root = c.Party.FromConference, c.Root()
+	room.FromConference, room.Root, room.FirstParty = c.Party.FromConference, c.Root(), c.Row.ID
 	number := c.Target.Forwarding.Number()
 	dialled := number != "" && c.Target.ID == "" // by a SIP user
 	if dialled {

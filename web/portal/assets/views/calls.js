@@ -52,7 +52,7 @@ function list({ items, next }, query) {
       ['Duration', c => c.answeredAt ? since(c.answeredAt, c.endedAt) : ''],
       ['Outcome', outcome],
       ['Node', c => c.node.node],
-    ], items, next ? 'No match among the calls searched so far. Next searches older ones.' : query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
+    ], items.filter(c => c.rootId === c.id || !items.some(first => first.id === c.rootId)), next ? 'No match among the calls searched so far. Next searches older ones.' : query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
     listing.pager({ items, next }),
   ];
 }
@@ -69,8 +69,9 @@ function outcome(c) {
 }
 
 function trace(c) {
+  const first = c.story?.legs[0] ?? c;
   return [
-    head(`${number(c.from)} to ${number(c.to)}`),
+    head(`${number(first.from)} to ${number(first.to)}`),
     c.story && story(c.story, outcome),
     panel('SIP messages', ladder(c.story?.ladder ?? c)),
     panel('This leg', facts([
@@ -78,14 +79,14 @@ function trace(c) {
       ...(c.q850 ? [['Q.850 cause', String(c.q850)]] : []),
       ['Started', time(c.startedAt)],
       ['Duration', c.answeredAt ? since(c.answeredAt, c.endedAt) : 'It was not answered'],
-      ['Source', c.source && `${c.source} by ${c.transport.toUpperCase()}`],
+      ['Source', c.source && c.source + (c.transport && ` by ${c.transport.toUpperCase()}`)],
       ['Node', `${c.node.node}, ${c.node.site}`],
       ['Call-ID', c.sipCallId && h('code', null, c.sipCallId)],
     ])),
     panel('Steps', table('The call trace, in order.', [
       ['Step', s => s.step],
       ['At', s => time(s.at)],
-      ['Outcome', s => word(s.outcome, s.outcome === 'ok' ? 'good' : 'warn')],
+      ['Outcome', s => word(s.outcome, ['ok', 'answered', ...well].includes(s.outcome) ? 'good' : 'warn')],
       ['Detail', s => s.detail?.replace(id, '')],
     ], c.steps, 'This call has no steps yet.')),
   ];

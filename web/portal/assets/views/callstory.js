@@ -15,7 +15,6 @@ import { panel, link } from '../parts.js';
  * @property {string} source
  * @property {number} [sipStatus]
  * @property {string} [answeredAt]
- * @property {{node: string}} node
  * @property {Dialog[]} [dialogs]
  * @property {{codec?: string, inbound: Direction, outbound: Direction}} audio
  */
@@ -33,7 +32,6 @@ export function story({ verdict, notes, legs, moreLegs }, outcome) {
       ['Audio from it', (/** @type {Leg} */ leg) => audio(leg, leg.audio.inbound)],
       ['Audio to it', (/** @type {Leg} */ leg) => audio(leg, leg.audio.outbound)],
       ['Codec', (/** @type {Leg} */ leg) => leg.audio.codec],
-      ['Node', (/** @type {Leg} */ leg) => leg.node.node],
       ['Call-ID', dialogs],
     ], legs, '')),
   ];
@@ -49,7 +47,7 @@ const party = leg => leg.party.replace(/^the /, '') + (leg.kind === 'internal' ?
 function audio(leg, { grade, score }) {
   if (!leg.answeredAt || leg.kind === 'internal') return '';
   if (grade === 'unknown') return grade;
-  const figures = score && `MOS ${score.mos.toFixed(1)}, ${Math.round(100 * score.loss)}\u00a0% loss`;
+  const figures = grade !== 'stopped' && score && `MOS ${score.mos.toFixed(1)}, ${Math.round(100 * score.loss)}\u00a0% loss`;
   return h('div', null, word(grade, grade === 'good' ? 'good' : 'bad'), figures && h('div', { class: 'soft' }, figures));
 }
 

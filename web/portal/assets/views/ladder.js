@@ -8,7 +8,7 @@ const clock = 58, row = 34, top = 46; // units: the times at the left, the heigh
 /** rung is how far two parties are from each other: as far as there is room for, but readable. */
 function rung(parties) {
   const room = (document.getElementById('main')?.clientWidth ?? 800) - 60 - clock;
-  return Math.max(118, Math.min(320, Math.floor((room - 100) / Math.max(1, parties - 1))));
+  return Math.max(118, Math.min(320, Math.floor((room - 130) / Math.max(1, parties - 1))));
 }
 
 const said = m => m.status ? `${m.status} ${m.reason ?? ''}` : m.method;
@@ -17,7 +17,7 @@ const short = (text, most) => text.length > most ? text.slice(0, most - 1) + 'â€
 export function ladder({ parties = [], messages = [], omittedMessages }) {
   if (!messages.length) return h('p', { class: 'empty' }, 'No SIP messages of this call are stored yet.');
   const wide = rung(parties.length), left = clock + 50, x = i => left + i * wide;
-  const width = x(parties.length - 1) + 50, height = top + messages.length * row + 10, began = new Date(messages[0].at);
+  const width = x(parties.length - 1) + 80, height = top + messages.length * row + 10, began = new Date(messages[0].at);
   const after = m => ((new Date(m.at) - began) / 1000).toFixed(2);
   return [
     h('div', { class: 'scroll', tabindex: 0, role: 'group', 'aria-label': 'Diagram of the messages' }, s('svg', { class: 'ladder', width, height, viewBox: `0 0 ${width} ${height}`, 'aria-hidden': 'true' },

@@ -1,0 +1,25 @@
+package outbound
+
+import (
+	"errors"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A call that is never made has no trace. So the reason goes into the trace of the party that waits for it.
+
+// traceRefusal records an error of Invite.
+func (d *Dialer) traceRefusal(bridge conference.Spec, err error) {
+	why := call.Readable(err.Error())
+	if StatusOf(err) == 503 && !errors.Is(err, ErrNodeBusy) { // customers read traces, and the error may name the database
+		why = "technical problem; see the node's log"
+	}
+	d.node.AddStep(bridge.FirstParty, "dial", call.Refused, why)
+}
+
+// traceUnrung records why none of the user's phones rings.
+func (c callee) traceUnrung(why string) {
+	c.dialer.node.AddStep(c.in.Room.FirstParty, store.CalleeStep, why, c.user.Username)
+}
