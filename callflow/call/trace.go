@@ -79,14 +79,15 @@ func (b *Base) writeNotes(last bool) {
 		}
 		return s.IsTimed()
 	})
-	if len(notes) > 0 && t.queued != nil { // steps without a record would never expire
+	if len(notes) > 0 && t.queued != nil { // the database refuses steps without a record
 		b.Node.appendSteps(notes...)
 	}
 }
 
-// AddStep adds a step to the trace of a call at any node, numbered as a note. It ignores the empty id. Any goroutine may call it.
+// AddStep adds a step to the trace of a call that has been flushed, numbered as a note. Any goroutine may call it. It ignores the calls of
+// other nodes, because the database refuses a step that arrives before its record.
 func (n *Node) AddStep(id store.CallID, step, outcome, detail string) {
-	if now := n.Clock.Now(); id != "" {
+	if now := n.Clock.Now(); n.Calls.Get(id) != nil {
 		n.appendSteps(store.CallStep{CallID: id, Seq: now.UnixMicro(), At: now, Step: step, Outcome: outcome, Detail: detail})
 	}
 }

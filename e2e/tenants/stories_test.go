@@ -170,7 +170,7 @@ func explainsUnmadeCalls(w *world) {
 	w.send("", "PATCH /sip-users/"+offline.name, `{"voiceMail":"on"}`)
 	w.hangUp(outsider.dial(f.numberOf(offline.name)))
 	broke := f.user()
-	w.send("", "POST /accounts/"+f.account+"/ledger", `{"kind":"adjustment","amount":"-100","reason":"empty"}`)
+	w.send("", "POST /accounts/"+f.account+"/adjustments", `{"amount":"-100","reason":"empty"}`)
 	if _, err := broke.try(outsider.name); err == nil {
 		w.Fatal("an empty account has called")
 	}
