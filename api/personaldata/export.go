@@ -268,7 +268,8 @@ func (a *personalArchive) registrations(ctx context.Context) error {
 	if a.history == nil {
 		return nil
 	}
-	found := sipusers.RegistrationsView(a.history.Export(ctx, a.subject.Subject))
+	existingUser := a.subject.Kind == personal.User && a.subject.profile != nil
+	found := sipusers.RegistrationsView(a.history.Export(ctx, a.subject.Subject, existingUser))
 	if len(found.Silent) > 0 {
 		a.missing = append(a.missing, name)
 	}

@@ -47,9 +47,9 @@ func (f Finder) Find(ctx context.Context, owner Owner) Result {
 	return r
 }
 
-// Export returns all that is logged about a subject.
-func (f Finder) Export(ctx context.Context, s personal.Subject) Result {
-	return f.collect(ctx, Query{Subject: &s}, exportTimeout)
+// Export returns all that is logged about a subject. Set keyOnly if it has a user's key, because its names may have been a colleague's.
+func (f Finder) Export(ctx context.Context, s personal.Subject, keyOnly bool) Result {
+	return f.collect(ctx, Query{Subject: &s, KeyOnly: keyOnly}, exportTimeout)
 }
 
 func (f Finder) collect(ctx context.Context, q Query, timeout time.Duration) (r Result) {

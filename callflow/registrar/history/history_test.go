@@ -129,10 +129,11 @@ func TestExportHasOnlyTheSubjectsEntries(t *testing.T) {
 		l.Add(Owner{"acme", fmt.Sprint("key", i)}, Entry{Event: Registered, User: fmt.Sprint("ann.", i)})
 	}
 	for want, s := range map[int]personal.Subject{
+		1:              personal.Salt("s").User("acme", "", "ann.7"), // who has been removed
 		2:              personal.Salt("s").User("acme", ann.Key, "ann"),
 		3 + 3*pageSize: {Kind: personal.Customer, Customer: "acme"},
 	} {
-		if got := (Finder{Log: l}).Export(t.Context(), s).Entries; len(got) != want {
+		if got := (Finder{Log: l}).Export(t.Context(), s, s.HasKey(ann.Key)).Entries; len(got) != want {
 			t.Errorf("the %s has %d entries, want %d", s.Kind, len(got), want)
 		}
 	}

@@ -15,7 +15,8 @@ const pageSize = 250
 type Query struct {
 	Owner   Owner             `json:"owner,omitzero"`
 	Subject *personal.Subject `json:"subject,omitempty"`
-	After   Owner             `json:"after,omitzero"` // Next of the previous page
+	KeyOnly bool              `json:"keyOnly,omitempty"` // see Finder.Export
+	After   Owner             `json:"after,omitzero"`    // Next of the previous page
 }
 
 // Page is a node's answer to a query. Its JSON is the format between nodes.
@@ -52,7 +53,7 @@ func (l *Log) Read(q Query) Page {
 	slices.SortFunc(owners, Owner.compare)
 	for _, owner := range slices.Compact(owners) {
 		for _, e := range l.Of(owner) {
-			if s.HasKey(owner.Key) || s.Kind != personal.User && s.Is(e.User) { // a name may have been a colleague's
+			if s.HasKey(owner.Key) || !q.KeyOnly && s.Is(e.User) {
 				page.Entries = append(page.Entries, e)
 			}
 		}
