@@ -53,7 +53,7 @@ func (l *Log) Read(q Query) Page {
 	slices.SortFunc(owners, Owner.compare)
 	for _, owner := range slices.Compact(owners) {
 		for _, e := range l.Of(owner) {
-			if s.HasKey(owner.Key) || !q.KeyOnly && s.Is(e.User) {
+			if s.HasKey(owner.Key) || !q.KeyOnly && s.IsDestination(e.User) { // which leaves out a name that has passed to a colleague
 				page.Entries = append(page.Entries, e)
 			}
 		}
