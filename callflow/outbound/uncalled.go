@@ -2,6 +2,7 @@ package outbound
 
 import (
 	"errors"
+	"regexp"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
@@ -10,9 +11,12 @@ import (
 
 // A call that is never made has no trace. So the reason goes into the trace of the party that waits for it.
 
+// aboutStay matches the context with which billing begins its errors.
+var aboutStay = regexp.MustCompile(`^.*participant [0-9a-f-]{36}: `)
+
 // traceRefusal records an error of Invite.
 func (d *Dialer) traceRefusal(bridge conference.Spec, err error) {
-	why := call.Readable(err.Error())
+	why := call.Readable(aboutStay.ReplaceAllString(err.Error(), ""))
 	if StatusOf(err) == 503 && !errors.Is(err, ErrNodeBusy) { // customers read traces, and the error may name the database
 		why = "technical problem; see the node's log"
 	}
