@@ -16,6 +16,8 @@ type Customer struct {
 	BlockedBy Blocker `json:",omitzero"`
 	// RemovedAt is the time of removal, or zero. Removal frees the name.
 	RemovedAt time.Time `json:",omitzero"`
+	// Domain is the customer's own SIP domain, or empty. It is unique, and removal frees it.
+	Domain string `json:",omitzero"`
 }
 
 // Application is the call handler of an access number.
@@ -123,7 +125,7 @@ func (r CallRule) MatchSource(addr netip.Addr) bool {
 // SIPUser may call by digest authentication (RFC 3261 section 22, RFC 8760).
 // Passwords are not kept, only their hashes with name and realm (HA1).
 type SIPUser struct {
-	Username  string // unique within Realm
+	Username  string // unique within Realm; see QualifiedName
 	Realm     string
 	AccountID AccountID
 	HA1MD5    string // hex

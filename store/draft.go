@@ -20,6 +20,8 @@ type Draft interface {
 	CustomersNamed(ctx context.Context, s Scope, name string) ([]Customer, error)
 	CreateCustomer(ctx context.Context, c Customer) error
 	RenameCustomer(ctx context.Context, id CustomerID, name string) (Customer, error)
+	// SetDomain sets or clears a customer's SIP domain. It returns ErrConflict while the old one has users.
+	SetDomain(ctx context.Context, id CustomerID, domain string) (Customer, error)
 	// BlockCustomer blocks a customer and all its accounts, and ends their calls. With an empty by it lifts that block. Accounts that
 	// are blocked on their own stay so.
 	BlockCustomer(ctx context.Context, id CustomerID, by Blocker) (Customer, error)

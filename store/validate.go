@@ -328,6 +328,7 @@ func (u SIPUser) Validate() error {
 		digits("number of the SIP user", u.Number),
 		identified("account of the SIP user", u.AccountID),
 		needed("SIP user name", u.Username),
+		validateQualified(u.Username),
 		needed("realm", u.Realm))
 }
 

@@ -16,6 +16,7 @@ func customerFields(c *store.Customer) fields {
 		{"name", &c.Name},
 		{"created_at", instant{&c.CreatedAt}},
 		{"blocked_by", &c.BlockedBy},
+		{"sip_domain", &c.Domain},
 	}
 }
 
@@ -281,7 +282,7 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 	if err != nil {
 		return nil, fmt.Errorf("list SIP users: %w", err)
 	}
-	username, realm, _ := strings.Cut(p.After, "@")
+	username, realm := store.SplitAddress(p.After)
 	w := where{args: []any{username, realm}}
 	w.is("(username, realm) > ($1, $2)")
 	if sc.CustomerID != "" {

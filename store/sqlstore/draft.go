@@ -29,6 +29,7 @@ type draft struct {
 	*ownerDraft
 	*numberDraft
 	*userDraft
+	*domainDraft
 	groupDraft
 	codes    *codeDraft
 	tariffs  *table[store.Tariff]
@@ -77,6 +78,7 @@ func newDraft(s *Store) *draft {
 	d.customerDraft, d.accountDraft, d.roomDraft = newCustomerDraft(d), newAccountDraft(d), newRoomDraft(d)
 	d.numberDraft, d.codes, d.ownerDraft = newNumberDraft(d), newCodeDraft(d), newOwnerDraft(d)
 	d.userDraft = newUserDraft(d) // it indexes the numbers and accounts
+	d.domainDraft = newDomainDraft(d)
 	d.groupDraft = groupDraft{d}
 	d.tariffs = newTable(d, tariffs, tariffColumns, scanTariff, "id", func(t store.Tariff) key { return keyOf(t.ID) })
 	d.products = newTable(d, products, productColumns, scanProduct, "id", func(p store.Product) key { return keyOf(p.ID) })

@@ -92,7 +92,7 @@ func (p *customerDraft) CustomersNamed(_ context.Context, sc store.Scope, name s
 }
 
 func (p *customerDraft) CreateCustomer(ctx context.Context, c store.Customer) error {
-	if err := c.Validate(); err != nil {
+	if err := cmp.Or(c.Validate(), p.d.checkDomainFree(c)); err != nil {
 		return failed(err, "create customer")
 	}
 	if err := p.customerNames.free(keyOf(c.ID), c.Name); err != nil || repeated(p.d, p.customers, c.ID) {

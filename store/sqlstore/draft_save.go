@@ -128,6 +128,7 @@ func (d *draft) plan() (*pipeline, error) {
 	d.references.offices.write(p)
 	d.references.links.write(p)
 	d.references.links.remove(p)
+	d.guardDomains(p)
 	// Last, because on CockroachDB this lock against a removal ([kind.remove]) also blocks an account's calls.
 	requireUnremoved(p, d.referred)
 	return p, nil

@@ -154,18 +154,22 @@ func (p *userDraft) checkName(old, u store.SIPUser) error {
 	if !found || u.Username == old.Username && u.AccountID == old.AccountID {
 		return nil
 	}
-	k := key{string(account.CustomerID), strings.ToLower(u.Username)}
+	if err := p.d.checkUserDomain(old, u, account.CustomerID); err != nil {
+		return err
+	}
+	name := u.LocalName()
+	k := key{string(account.CustomerID), strings.ToLower(name)}
 	group, taken := firstOf(p.groupsByName.rows(k))
-	if len(u.Username) <= store.MaxExtension && strings.Trim(u.Username, "0123456789") == "" {
+	if len(name) <= store.MaxExtension && strings.Trim(name, "0123456789") == "" {
 		if !taken {
 			group, taken = firstOf(p.groupsByExtension.rows(k))
 		}
 		if other, found := firstOf(p.byExtension.rows(k)); found && other.Address() != old.Address() {
-			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, u.Username, other.Username)
+			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, name, other.Username)
 		}
 	}
 	if taken {
-		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, u.Username, group.Name)
+		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, name, group.Name)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ var unerasedColumns = map[string]string{
 	"office_record": "kind owner value",
 
 	// Configuration that goes with its row.
-	"customer":                "blocked_by",
+	"customer":                "blocked_by sip_domain",
 	"account":                 "blocked_by",
 	"sip_user":                "realm ha1_md5 ha1_sha256 extension extension_owner pickup_group voice_mail",
 	"person":                  "role password link authenticator recovery_codes issuer employee_role user_key",

@@ -28,8 +28,8 @@ type Excerpt struct {
 	SharedCodes   bool
 	Sounds, Logos bool
 	// These are unique in the cluster. The rows that have them are added, so that a conflict shows before the commit.
-	Accounts, Numbers, Emails []string
-	Users                     []store.SIPUser
+	Accounts, Numbers, Emails, Domains []string
+	Users                              []store.SIPUser
 }
 
 // Conditions in which ? stands for the ids of the selected customers.
@@ -104,6 +104,8 @@ func (e Excerpt) claims(table string) (columns []string, tuples [][]any) {
 		}
 	}
 	switch table {
+	case "customer":
+		each("sip_domain", e.Domains)
 	case "account":
 		each("name", e.Accounts)
 	case "access_number":

@@ -28,10 +28,26 @@ func (c stagedChanges) guard(p *pipeline) {
 		}
 		t.requireFreeExtensions(p)
 	}
+	c.guardDomains(p)
 	for person, kept := range c.sessions {
 		p.require("("+countSessions+") <= $2", person, kept)
 	}
 	requireUnremoved(p, referred)
+}
+
+func (c stagedChanges) guardDomains(p *pipeline) {
+	var g domainGuard
+	for _, t := range c.tables {
+		for _, w := range t.writes {
+			switch {
+			case t.name == "customer" && w.Before != nil && w.After != nil:
+				g.noteCustomer(t.text(w.After, "id"), t.text(w.Before, "sip_domain"), t.text(w.After, "sip_domain"))
+			case t.name == "sip_user" && w.Before == nil && w.After != nil:
+				g.noteNewUser(t.text(w.After, "username"), t.text(w.After, "account_id"))
+			}
+		}
+	}
+	g.require(p)
 }
 
 // setting returns the written rows that get a new value in a column, if the table has it.
