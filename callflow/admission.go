@@ -28,7 +28,7 @@ import (
 // senderOf returns whose share of the node a new call uses under overload: the customer of its login or its number, or else its trunk.
 func (e *Engine) senderOf(ctx context.Context, in *signaling.Invite) string {
 	if e.Directory.HasLogins() {
-		if _, customer := e.Directory.Logins.User(e.Directory.Realm, in.From().User); customer != "" {
+		if _, customer := e.Directory.Logins.User(e.Directory.Realm, e.claimedUser(in.Origin)); customer != "" {
 			return string(customer)
 		}
 	}
@@ -97,7 +97,7 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 		e.identifyAsserted(c, in)
 	}
 	c.Party.Guesser = e.guesserOf(c, in, fromTrusted)
-	e.Registrar.Track(c, cmp.Or(c.Party.User, in.From().User), in.Flow())
+	e.Registrar.Track(c, cmp.Or(c.Party.User, e.claimedUser(in.Origin)), in.Flow())
 
 	if isAsserted(action, fromTrusted, c.Party.User) {
 		if rejection = (ims.Server{Peers: e.admission.IMSPeers, Directory: e.Directory}).Admit(ctx, c, in); rejection != nil {
@@ -192,14 +192,14 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	c.Party.Customer = r.Customer
 	if target.Grant.Withheld {
-		c.Row.Withheld, c.Row.To = true, target.Name
+		c.Row.Withheld, c.Row.To = true, target.Label()
 	}
 	if target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)
 	}
 	if r.Actor.User != nil && !fault.Planted(fault.BlockedUsesServices) {
 		if err := e.Node.Billing.MayCallFree(ctx, r.Account()); err != nil {
-			c.Row.From, c.Row.CustomerID = c.Party.User, r.Customer
+			c.Row.From, c.Row.CustomerID = c.Party.LocalName(), r.Customer
 			return nil, err
 		}
 	}
@@ -207,7 +207,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	case target.Kind == dialplan.OwnRoom:
 		c.Row.To = target.Name
 	case target.Kind == dialplan.Service && target.Handler.CustomerID != "":
-		c.Row.From, c.Row.To = c.Party.User, target.Name
+		c.Row.From, c.Row.To = c.Party.LocalName(), target.Label()
 	case target.Kind == dialplan.OwnNumber && r.Actor.User != nil && target.Handler.CustomerID != r.Customer:
 		c.Party.Outside = e.callerIDOf(ctx, r)
 		c.ShowAsGuest(target.Handler.CustomerID)
@@ -231,7 +231,7 @@ func (e *Engine) resolveFrom(ctx context.Context, in *signaling.Invite, r dialpl
 func (e *Engine) replaced(
 	ctx context.Context, c *call.Call, in *signaling.Invite, named signaling.Replacement, fromTrusted bool,
 ) (to dialplan.Destination, _ *call.Rejection) {
-	_, customer := e.Directory.User(ctx, cmp.Or(c.Party.User, in.From().User))
+	_, customer := e.Directory.User(ctx, cmp.Or(c.Party.User, e.claimedUser(in.Origin)))
 	if customer == "" {
 		return to, transfer.RefuseReplaces(in)
 	}
@@ -273,14 +273,14 @@ func (e *Engine) needsPassword(ctx context.Context, in *signaling.Invite, to dia
 	if _, customer := e.Directory.User(ctx, to.String()); customer != "" || store.IsUrgent(ctx) { // its From may be anonymous
 		return true
 	}
-	_, _, err := e.resolveFrom(ctx, in, e.requestOf(ctx, in.From().User, to))
+	_, _, err := e.resolveFrom(ctx, in, e.requestOf(ctx, e.claimedUser(in.Origin), to))
 	return !errors.Is(err, dialplan.ErrUnknown)
 }
 
 // connect gives a SIP user's call to a colleague, a group, another customer or an outside number to the application that forwards
 // calls. The second leg is authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
 func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, target dialplan.Target) error {
-	c.Row.From, c.Row.To, c.Row.CustomerID = c.Party.User, target.Name, r.Customer // whatever its From says
+	c.Row.From, c.Row.To, c.Row.CustomerID = c.Party.LocalName(), target.Label(), r.Customer // whatever its From says
 	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account())
 	if err != nil {
 		return err

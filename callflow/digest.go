@@ -27,25 +27,28 @@ type digestResult struct {
 	challenge []signaling.Header
 }
 
-func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrusted bool) (digestResult, error) {
+func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r screening.Request, fromTrusted bool) (digestResult, error) {
 	a := &e.admission
+	challenger := a.Challenger.In(e.queryDomain(ctx, from))
 	var verdict screening.Verdict
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) bool {
-		verdict, err = a.Challenger.Verify(ctx, r, e.Directory)
+		verdict, err = challenger.Verify(ctx, r, e.Directory)
 		return err == nil && (verdict.Outcome == screening.Wrong || verdict.Outcome == screening.Void)
 	})
 	if err != nil {
 		return digestResult{}, err
 	}
-	return e.judgeDigest(verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
+	return e.judgeDigest(challenger, verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
 }
 
 // judgeDigest treats all credentials of a user who is locked out as wrong.
-func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
+func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
 	a := &e.admission
 	d, stale := digestResult{username: verdict.Username, detail: verdict.Outcome.String()}, false
 	switch verdict.Outcome {
+	case screening.Missing:
+		stale = verdict.OtherRealm // or the phone would take a second challenge for a wrong password
 	case screening.Stale:
 		// Only correct credentials are reported as stale when they are replayed, and a user who is locked out must not learn that.
 		stale = verdict.Username == "" || !a.Guard.Locked(login)
@@ -67,7 +70,7 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 		d.malformed = true
 		return d
 	}
-	for _, value := range a.Challenger.Challenges(source, stale) {
+	for _, value := range by.Challenges(source, stale) {
 		d.challenge = append(d.challenge, signaling.Header{Name: "WWW-Authenticate", Value: value})
 	}
 	return d
@@ -79,7 +82,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	if len(r.Authorization) > 0 {
 		c.AnswersChallenge()
 	}
-	d, err := e.checkDigest(ctx, r, fromTrusted)
+	d, err := e.checkDigest(ctx, in.Origin, r, fromTrusted)
 	switch {
 	case err != nil:
 		return c.StoreFailed("digest", err)
@@ -119,7 +122,7 @@ func (e *Engine) login(ctx context.Context, from signaling.Origin, method, calle
 		return digestResult{}, &signaling.Rejection{Status: 403}
 	}
 	r := digestRequest(from, method)
-	d, err := e.checkDigest(ctx, r, screening.FromTrusted(rules, caller))
+	d, err := e.checkDigest(ctx, from, r, screening.FromTrusted(rules, caller))
 	if err != nil {
 		return digestResult{}, unavailable
 	}

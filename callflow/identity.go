@@ -83,10 +83,10 @@ func (e *Engine) callingPhone(ctx context.Context, c *call.Call, in *signaling.I
 	switch {
 	case in.Flow().Internal(): // it only carries the identity of a user
 		return user, false
-	case user.Name == "" && e.Registrar.IsPhoneOf(in.From().User, in.Flow()):
+	case user.Name == "" && e.Registrar.IsPhoneOf(e.claimedUser(in.Origin), in.Flow()):
 		ctx, cancel := e.Node.StoreContext(ctx)
 		defer cancel()
-		u, customer := e.Directory.User(ctx, in.From().User)
+		u, customer := e.Directory.User(ctx, e.claimedUser(in.Origin))
 		user, c.Row.User = activity.Party{Customer: customer, Name: u.Username}, u.Key()
 	}
 	return user, user.Name != "" && user.Customer != ""

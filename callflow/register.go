@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -18,7 +19,7 @@ const ticketRegistration = 3 * time.Minute
 // TryRegister decides a REGISTER from memory. It leaves refusals to ServeRegister, because the user, password or rule may have been
 // added just now.
 func (e *Engine) TryRegister(r *signaling.Register) (_ []signaling.Registered, _ *signaling.Rejection, decided bool) {
-	if !e.Directory.HasLogins() || e.Directory.Logins.Outdated(r.User) || e.admission.Challenger.HasTicket(r.Authorization()) {
+	if !e.Directory.HasLogins() || e.isOutdated(r.Origin) || e.hasTicket(r.Origin) {
 		return nil, nil, false
 	}
 	return (&registerAttempt{engine: e, request: r}).decide()
@@ -27,7 +28,7 @@ func (e *Engine) TryRegister(r *signaling.Register) (_ []signaling.Registered, _
 // ServeRegister authenticates a REGISTER, and gives it to the registrar.
 // For a password it queries the database only if the node has no usable replica.
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
-	if e.admission.Challenger.HasTicket(r.Authorization()) {
+	if e.hasTicket(r.Origin) {
 		r.NoPush = true
 		for i, c := range r.Contacts {
 			r.Contacts[i].Lasts = min(c.Lasts, ticketRegistration)
@@ -38,7 +39,7 @@ func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]si
 		return e.registerByQuery(ctx, r)
 	}
 	a := &registerAttempt{engine: e, request: r}
-	if e.Directory.Logins.Outdated(r.User) {
+	if e.isOutdated(r.Origin) {
 		e.Directory.Logins.CatchUp(ctx)
 	}
 	all, rejection, decided := a.decide()
@@ -70,7 +71,10 @@ var errUndecided = errors.New("earlier passwords have not been judged yet")
 // decide has no effect unless it decides.
 func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signaling.Rejection, decided bool) {
 	e, r := a.engine, a.request
-	rules, caller := e.Directory.Logins.Rules(), e.callerOf(r.Origin, e.Node.Country.Read(r.User))
+	domain := e.domainOf(r.Origin)
+	challenger := e.admission.Challenger.In(domain)
+	qualify(r, domain)
+	rules, caller := e.Directory.Logins.Rules(), e.callerOf(r.Origin, e.Node.Country.Read(store.LocalName(r.User)))
 	if action, _ := screening.Decide(rules, caller); !admits(action) {
 		if !a.final {
 			return nil, nil, false
@@ -79,12 +83,12 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 	}
 	a.fromTrusted = screening.FromTrusted(rules, caller)
 	request := digestRequest(r.Origin, "REGISTER")
-	verdict, err := e.admission.Challenger.Verify(context.Background(), request, a)
+	verdict, err := challenger.Verify(context.Background(), request, a)
 	// During a lockout a wrong password must take no longer than the right one.
 	if err != nil || verdict.Outcome == screening.Wrong && !a.final && !a.locked {
 		return nil, nil, false
 	}
-	d := e.judgeDigest(verdict, a.guesser, request.Source)
+	d := e.judgeDigest(challenger, verdict, a.guesser, request.Source)
 	if rejection = e.rejectionOf(d, request.Source); rejection != nil {
 		return nil, e.rejectRegister(r, d, rejection), true
 	}
@@ -118,7 +122,8 @@ func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]
 	}
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
-	d, rejection := e.login(ctx, r.Origin, "REGISTER", r.User)
+	qualify(r, e.queryDomain(ctx, r.Origin))
+	d, rejection := e.login(ctx, r.Origin, "REGISTER", store.LocalName(r.User))
 	if rejection != nil {
 		return nil, e.rejectRegister(r, d, rejection)
 	}
@@ -133,7 +138,7 @@ func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]
 func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.CustomerID) ([]signaling.Registered, *signaling.Rejection) {
 	if user.Username != r.User {
 		e.Registrar.LogRefusal(r, history.Owner{Customer: customer, Key: user.Key()}, history.NameMismatch)
-		warning := "the registered address must match the authenticated user: use sip:" + user.Username + "@HOST"
+		warning := "the registered address must match the authenticated user: use sip:" + user.LocalName() + "@" + cmp.Or(user.Domain(), "HOST")
 		return nil, &signaling.Rejection{Status: 403, Warning: warning}
 	}
 	return e.Registrar.Register(r, user, customer)

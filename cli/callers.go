@@ -133,12 +133,17 @@ func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 				return err
 			}
 			q := newQuery()
-			q.add("number", user.Username)
 			q.add("newest", "true")
+			name, _, inDomain := strings.Cut(user.Username, "@")
+			if inDomain { // other customers have that name too
+				q.add("user", user.Username)
+			} else {
+				q.add("number", name)
+			}
 			return callTable(t, func(yield func(v1.Call, error) bool) {
 				n := 0
 				for call, err := range limited[v1.Call](t, "/calls", q, 0) { // which has those of longer names too
-					if err == nil && (call.From != user.Username && call.To != user.Username || call.SIPStatus == http.StatusUnauthorized) {
+					if err == nil && (call.From != name && call.To != name || call.SIPStatus == http.StatusUnauthorized) {
 						continue
 					}
 					n++

@@ -18,16 +18,13 @@ func customersCommand() *cobra.Command {
 			removed := false
 			list := &cobra.Command{Use: "list", Short: "List customers", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)), "ID NAME CREATED REMOVED BLOCKED-BY",
-						func(v v1.Customer) []any { return []any{v.ID, v.Name, v.CreatedAt, v.RemovedAt, v.BlockedBy} })
+					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)), "ID NAME CREATED REMOVED BLOCKED-BY DOMAIN",
+						func(v v1.Customer) []any { return []any{v.ID, v.Name, v.CreatedAt, v.RemovedAt, v.BlockedBy, v.Domain} })
 				})}
 			addRemoved(list, &removed)
-			add := &cobra.Command{Use: "add NAME", Short: "Add a customer", Args: cobra.ExactArgs(1),
-				RunE: c.run(func(t task) error {
-					return sendAndPrint[v1.Customer](t, http.MethodPost, "/customers", v1.NewCustomer{Name: t.args[0]})
-				})}
 			one := resource[v1.Customer]{group: "customers", one: "customer"}
-			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c),
+			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c),
+				addCustomer(c), editCustomer(c, one),
 				one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
 these first. Usage records, ledgers and history are kept, with their names.`), one.restore(c),
 				one.block(c, "conclave customers unblock %q"), one.unblock(c, "Accounts that are blocked on their own stay so."))

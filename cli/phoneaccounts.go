@@ -13,7 +13,7 @@ import (
 func addSIPUser(c *connection) *cobra.Command {
 	var in v1.NewSIPUser
 	cmd := &cobra.Command{Use: "add USERNAME", Short: "Add a SIP user and print its generated password, once", Args: cobra.ExactArgs(1),
-		Long:    "With a customer's token, the username gets the customer's suffix.",
+		Long:    "With a customer's token, the username gets the customer's suffix, unless the customer has a SIP domain.",
 		Example: `  conclave users add bob --account conf1234 --name "Bob Miller" --extension 102`,
 		RunE: c.run(func(t task) error {
 			in.Username = t.args[0]

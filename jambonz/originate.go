@@ -159,7 +159,7 @@ func (a *Application) originate(ctx context.Context, o control.CallRequest) (sto
 	in.Room.Forward.Trusted, in.Room.CallbackOf = app.Trusted, o.CallbackOf
 	if o.Inviter != "" {
 		if u, customer := a.config.Directory.User(ctx, o.Inviter); customer == o.Account.CustomerID {
-			in.Caller = store.CallerIdentity{Name: u.Name, Number: u.Username, User: u.Username, Customer: customer, Outside: u.Number}
+			in.Caller = store.CallerIdentity{Name: u.Name, Number: u.LocalName(), User: u.Username, Customer: customer, Outside: u.Number}
 		}
 	}
 	conclude, unwatch := a.reportPlaced(o, app, &state)

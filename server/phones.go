@@ -53,7 +53,9 @@ func (n *Node) phoneServices() backend.PhoneServices {
 		finder.Others = n.cluster.Registrars().Histories
 	}
 	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder,
-		Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}
+		CertifiedName: n.config.Web.Certificate.Domain,
+		UsersByHost:   func() map[string][]string { return n.calls.Registrar.Bindings.UsersByHost(n.clock.Now()) },
+		Push:          sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}
 }
 
 // loadRegistrations brings back those of the node's last run. Without them it still starts, because phones register again.

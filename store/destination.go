@@ -9,6 +9,9 @@ import (
 // Renamed returns a destination, as a phone dials it, after a SIP user has got another name. It may be the user, or a feature code
 // with the user, such as *99bob. If the new name is empty, so is the result.
 func Renamed(destination, old, name string) (_ string, found bool) {
+	if !strings.HasSuffix(destination, old) {
+		old = ShownName(old)
+	}
 	code, found := strings.CutSuffix(destination, old)
 	switch {
 	case !found || code != "" && (strings.Trim(code, "0123456789*#") != "" || !strings.ContainsAny(code, "*#")):
@@ -18,7 +21,7 @@ func Renamed(destination, old, name string) (_ string, found bool) {
 	case name == "":
 		return "", true
 	}
-	return code + name, true
+	return code + ShownName(name), true
 }
 
 // FallbackField names a group's fallback among its destinations.

@@ -49,6 +49,14 @@ func (u SIPUser) Domain() string { return DomainOf(u.Username) }
 // DigestRealm is the realm in which the user is challenged. Its hashes are those of LocalName, DigestRealm and the password.
 func (u SIPUser) DigestRealm() string { return cmp.Or(u.Domain(), u.Realm) }
 
+// ShortNumber returns the digits that colleagues dial, or "": the extension, or else a name such as 101 in a domain.
+func (u SIPUser) ShortNumber() string {
+	if u.Extension == "" && u.Domain() != "" && validateExtension(u.LocalName()) == nil {
+		return u.LocalName()
+	}
+	return u.Extension
+}
+
 // FoldDomain returns a host name as domains are stored and compared.
 func FoldDomain(host string) string { return strings.TrimSuffix(strings.ToLower(host), ".") }
 
@@ -79,4 +87,12 @@ func SplitAddress(address string) (username, realm string) {
 		return username + "@" + domain, rest
 	}
 	return username, realm
+}
+
+// ShownName is LocalName for a text that may also be a number, a URI or the name of a group, which it leaves alone.
+func ShownName(text string) string {
+	if local, domain, found := strings.Cut(text, "@"); found && !strings.ContainsAny(local, ": ") && domainName.MatchString(domain) {
+		return local
+	}
+	return text
 }

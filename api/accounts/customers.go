@@ -38,7 +38,7 @@ func registerCustomers(s *rest.Server) {
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/customers/{customer}", ID: "get-customer", Tag: "Customers",
 		Summary: "Show a customer", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, lookup.WithFound(customer, h.getCustomer))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/customers/{customer}", ID: "edit-customer", Tag: "Customers",
-		Summary: "Rename a customer", Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}},
+		Summary: "Change a customer's name or SIP domain", Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}},
 		drafts.Handler(drafts.New(s), EditCustomer))
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/customers/{customer}", ID: "remove-customer", Tag: "Customers",
 		Summary: "Remove a customer",
@@ -51,7 +51,8 @@ func registerCustomers(s *rest.Server) {
 }
 
 func CustomerView(c store.Customer) v1.Customer {
-	return v1.Customer{ID: string(c.ID), Name: c.Name, BlockedBy: string(c.BlockedBy), CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
+	return v1.Customer{ID: string(c.ID), Name: c.Name, Domain: c.Domain, BlockedBy: string(c.BlockedBy),
+		CreatedAt: c.CreatedAt, RemovedAt: c.RemovedAt}
 }
 
 func (h CustomerResource) ListCustomers(ctx context.Context, in *struct {
@@ -83,6 +84,9 @@ func AddCustomer(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewCu
 		return nil, err
 	}
 	c := store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: d.Now()}
+	if c.Domain, err = d.CheckDomain(ctx, c, in.Body.Domain); err != nil {
+		return nil, err
+	}
 	if err := d.CreateCustomer(ctx, c); err != nil {
 		return nil, err
 	}
@@ -96,18 +100,29 @@ func (h CustomerResource) getCustomer(_ context.Context, c store.Customer, _ *lo
 // EditCustomer changes, in the draft, the fields that the request contains.
 func EditCustomer(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InCustomer
-	Body v1.Rename
+	Body v1.CustomerEdit
 }) (*rest.Reply[v1.Customer], error) {
 	c, err := lookup.Customer(ctx, d, in.Customer)
 	if err != nil {
 		return nil, err
 	}
-	name, err := store.CleanName(in.Body.Name)
-	if err != nil {
-		return nil, err
+	if in.Body.Name != nil {
+		name, err := store.CleanName(*in.Body.Name)
+		if err != nil {
+			return nil, err
+		}
+		if c, err = d.RenameCustomer(ctx, c.ID, name); err != nil {
+			return nil, err
+		}
 	}
-	if c, err = d.RenameCustomer(ctx, c.ID, name); err != nil {
-		return nil, err
+	if in.Body.Domain != nil {
+		domain, err := d.CheckDomain(ctx, c, *in.Body.Domain)
+		if err != nil {
+			return nil, err
+		}
+		if c, err = d.SetDomain(ctx, c.ID, domain); err != nil {
+			return nil, err
+		}
 	}
 	return &rest.Reply[v1.Customer]{Body: CustomerView(c)}, nil
 }

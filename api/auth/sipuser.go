@@ -96,7 +96,8 @@ func (c SIPUsers) admit(ctx context.Context, from netip.Addr, username string) e
 // Wrong passwords and PINs count together with those of phones.
 func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCookie string, err error) {
 	users, req := s.cfg.SIPUsers, requestOf(ctx)
-	if err := users.admit(ctx, req.address, in.Username); err != nil {
+	claimed := store.SIPUser{Username: store.QualifiedName(in.Username, ""), Realm: users.Realm}
+	if err := users.admit(ctx, req.address, claimed.LocalName()); err != nil {
 		return "", err
 	}
 	hash := in.PasswordHash
@@ -104,16 +105,16 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 		return "", problem.New(http.StatusUnprocessableEntity, "send either password or passwordHash")
 	}
 	if hash == "" {
-		hash, _ = screening.HA1(in.Username, users.Realm, in.Password)
+		hash, _ = screening.HA1(claimed.LocalName(), claimed.DigestRealm(), in.Password)
 	}
-	u, right, err := users.find(ctx, in.Username, func(u sipUser) bool { return hmac.Equal([]byte(u.HA1MD5), []byte(hash)) })
+	u, right, err := users.find(ctx, claimed.Username, func(u sipUser) bool { return hmac.Equal([]byte(u.HA1MD5), []byte(hash)) })
 	if err != nil {
 		return "", err
 	}
 	if u.customer != "" {
 		users.OnSignIn(ctx, u.SIPUser, u.customer)
 	}
-	login := screening.Login(users.Realm, in.Username, req.address, false)
+	login := screening.Login(users.Realm, claimed.Username, req.address, false)
 	if err := s.judge(login, right, "the user name or the password is wrong"); err != nil {
 		return "", err
 	}

@@ -149,7 +149,11 @@ func (c *Config) CheckRecognition() error {
 
 // PhoneServices reach the phones of SIP users.
 type PhoneServices struct {
-	Registrar Phones          // may be nil
-	History   *history.Finder // may be nil
-	Push      store.PushGateways
+	// CertifiedName is the host name in the nodes' certificate, or empty.
+	CertifiedName string
+	// UsersByHost is that of the registrar. It may be nil.
+	UsersByHost func() map[string][]string
+	Registrar   Phones          // may be nil
+	History     *history.Finder // may be nil
+	Push        store.PushGateways
 }

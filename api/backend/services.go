@@ -69,6 +69,7 @@ type Copy interface {
 	store.BrandReader
 	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
+	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)

@@ -34,6 +34,7 @@ type liveCalls struct {
 	switchboard backend.Switchboard
 	inviter     backend.Inviter
 	replica     backend.Copy
+	realm       string
 	reach       webhook.Reach // the addresses that customers' URLs may have
 	country     telephone.Country
 	clock       clockwork.Clock
@@ -43,7 +44,7 @@ type liveCalls struct {
 
 func newLiveCalls(s *rest.Server) *liveCalls {
 	return &liveCalls{switchboard: s.Switchboard, inviter: s.Inviter, replica: s.Copy, reach: s.Webhooks, country: s.Country, clock: s.Clock,
-		recognition: s.CheckRecognition, auth: s.Auth}
+		recognition: s.CheckRecognition, auth: s.Auth, realm: s.Realm}
 }
 
 func registerLiveCalls(s *rest.Server) {
@@ -347,7 +348,9 @@ func (h *liveCalls) listLiveCalls(ctx context.Context, scope store.Scope, in *st
 	if f.Account, err = h.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
-	f.User = in.User
+	if f.User, err = lookup.UsernameFor(ctx, h.replica, h.realm, scope.CustomerID, in.User); err != nil {
+		return nil, err
+	}
 	calls, whole := h.switchboard.Board().Live(ctx, f)
 	limit, err := in.Page().Size()
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // authorizeCallRequest asks package rights about a request for a call. joinConference asks about the call that it is to join, and
@@ -35,7 +36,7 @@ func (h *liveCalls) authorizeFor(ctx context.Context, o control.CallRequest, act
 	if err != nil {
 		return err
 	} else if user.Username != "" {
-		r.Actor.User = &user
+		r.Actor.User, r.Call.Phone = &user, store.QualifiedName(phone, user.Domain())
 	}
 	if _, err := rights.Decide(r); err != nil {
 		return problem.New(http.StatusForbidden, "%s", err)

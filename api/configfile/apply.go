@@ -51,6 +51,7 @@ func (s *session) excerptFor(p plan) (e sqlstore.Excerpt, err error) {
 		Logos:       p.has(inCluster|inCustomer, brandingKey),
 		Accounts:    each(accountsKey, "name"),
 		Emails:      each(peopleKey, "email"),
+		Domains:     slices.DeleteFunc(each(customersKey, "domain"), func(domain string) bool { return domain == "" }),
 	}
 	if p.has(inCluster, tariffsKey) {
 		e.RatesAfter = s.now

@@ -29,7 +29,7 @@ var notConfiguration = map[string][]string{
 		"/sip-users/{username}/mailbox/pin", "edit-forwarding", "edit-speed-dials", "put-agent-login", "put-night-key", "set-room-owner"},
 	"messages, trials and new secrets": {"invite-person", "send-invitation", "make-join-link", "test-webhook", "check-script", "try-prompt",
 		"rotate-webhook-secret", "reset-sip-password"},
-	"renaming, restoring, and the end of a customer": {"edit-customer", "edit-tariff", "edit-product", "edit-carrier",
+	"renaming, restoring, and the end of a customer": {"edit-tariff", "edit-product", "edit-carrier",
 		"restore-account", "restore-customer", "restore-tariff", "remove-customer"},
 	"other ways to the same settings": {"/configuration", "/spreadsheets/", "put-rates", "import-rates", "revoke-call-links"},
 }

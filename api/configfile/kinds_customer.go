@@ -20,8 +20,8 @@ const (
 func customerKind() *kind {
 	return define(kind{
 		key: customersKey, noun: "customer", place: inCluster, table: fields.Customers, identity: []string{"name"},
-		list: "list-customers", add: "add-customer",
-		traits: map[string]traits{"name": named},
+		list: "list-customers", add: "add-customer", edit: "edit-customer",
+		traits: map[string]traits{"name": named, "domain": {kept: true, tidy: tidyDomain}},
 		extra:  []*field{extraField[bool]("blocked", "All its accounts are blocked", traits{kept: true, matches: hasBlock, write: blockCustomer})},
 		view: func(_ *session, o *object, view body) {
 			o.stored, o.values["blocked"] = view.text("blockedBy"), view.text("blockedBy") != ""

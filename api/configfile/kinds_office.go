@@ -62,7 +62,7 @@ func (s *session) userKey(v values) store.SIPUser {
 // hasPassword tells nothing to a caller who may not set passwords, because it could try them out.
 func hasPassword(s *session, e *entry, password string) bool {
 	u := s.userKey(e.object.values)
-	_, hash := screening.HA1(u.Username, u.Realm, password)
+	_, hash := screening.HA1(u.LocalName(), u.DigestRealm(), password)
 	return s.caller.Administers() && e.object.stored == hash
 }
 

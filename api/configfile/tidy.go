@@ -23,6 +23,10 @@ func tidyEmail(_ *session, _ values, text string) string {
 
 func tidyLanguage(_ *session, _ values, text string) string { return store.Language(text) }
 
+func tidyDomain(_ *session, _ values, text string) string {
+	return store.FoldDomain(strings.TrimSpace(text))
+}
+
 func tidyUpper(_ *session, _ values, text string) string { return strings.ToUpper(text) }
 
 // tidyNumber writes an international number with its plus sign, so that a node of any country reads it alike.

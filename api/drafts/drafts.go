@@ -21,6 +21,7 @@ type Draft struct {
 	Rescheduled []store.Room      // whose schedules have changed
 	Limited     []store.AccountID // whose credit limits are lower
 	renamed     []Renaming
+	domains     domainChecks
 }
 
 type editSettings struct {
@@ -37,6 +38,7 @@ type editSettings struct {
 type Drafter struct {
 	store       backend.Drafts
 	settings    editSettings
+	domains     domainChecks
 	control     conferences.Control
 	leases      backend.Leases
 	officeState *officestate.State
@@ -47,15 +49,17 @@ func New(s *rest.Server) Drafter {
 		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer,
 		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now,
 	}
-	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState}
+	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState,
+		domains: newDomainChecks(s)}
 }
 
 // Run calls edit several times, so edit must have no effect outside its draft. Conferences, leases and the office state learn of the
 // changes after the save.
 func (r Drafter) Run(ctx context.Context, edit func(context.Context, *Draft) error) error {
 	var last *Draft
+	domains := r.domains.forRequest()
 	err := r.store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
-		last = &Draft{Draft: d, editSettings: r.settings}
+		last = &Draft{Draft: d, editSettings: r.settings, domains: domains}
 		return edit(ctx, last)
 	})
 	if err != nil {

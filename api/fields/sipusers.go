@@ -8,7 +8,8 @@ var sipUserRequests = []any{v1.NewSIPUser{}, v1.PutSIPUser{}, v1.SIPUserEdit{}}
 var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserRequests, Fields: []Field{
 	{Path: "username", Kind: Text, Column: "username", Flag: "username", EditUsage: "new username",
 		Control: Control{Label: "Username", Required: true}},
-	{Path: "realm", Kind: Text, Column: "realm", Flag: "realm", Usage: "realm of digest authentication; default: the node's"},
+	{Path: "realm", Kind: Text, Column: "realm", Flag: "realm",
+		Usage: "realm of digest authentication: the node's, or the customer's SIP domain"},
 	{Path: "account", ShownAs: "accountId", Kind: Reference, Column: "account",
 		Flag: "account", Usage: "`ACCOUNT` that the user belongs to: id or name"},
 	{Path: "password", Kind: Secret, Column: "password", Flag: "password",

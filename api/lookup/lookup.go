@@ -183,7 +183,7 @@ func Tariff(ctx context.Context, db Store, idOrName string) (store.Tariff, error
 // customer's user gives the same error as a missing one.
 func ReplicatedUser(ctx context.Context, replica backend.Copy, realm, username string) (store.SIPUser, store.CustomerID, error) {
 	var account store.Account
-	u, err := replica.SIPUser(ctx, realm, username)
+	u, err := UserFor(ctx, replica, realm, auth.CallerOf(ctx).Scope.CustomerID, username)
 	if err == nil {
 		account, err = replica.Account(ctx, auth.CallerOf(ctx).Scope, u.AccountID)
 	}

@@ -27,7 +27,7 @@ func (in InRoom) ID() store.RoomID { return store.RoomID(in.Room) }
 
 // InUser is a SIP user in a path.
 type InUser struct {
-	Username string `path:"username" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"characters that need no escaping in a SIP URI" example:"alice"`
+	Username string `path:"username" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+(@[A-Za-z0-9.-]+)?$" patternDescription:"characters that need no escaping in a SIP URI" doc:"In a SIP domain: NAME@DOMAIN, or with its customer's token just NAME" example:"alice"`
 }
 
 // InRealm selects a SIP user's realm.

@@ -127,6 +127,11 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 	if f.Contact, err = forwardingContact(d.Country, d.Realm, f.Contact); err != nil {
 		return err
 	}
+	if f.Contact != n.Forwarding.Contact {
+		if f.Contact, err = inRealm(ctx, d, account.CustomerID, f.Contact); err != nil {
+			return err
+		}
+	}
 	for i, trusted := range f.Trusted {
 		f.Trusted[i] = strings.TrimSpace(trusted)
 		if !routing.IsHost(f.Trusted[i]) {
@@ -137,6 +142,15 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 	n.Application, n.CustomerID = store.ApplicationForward, account.CustomerID
 	n.Forwarding = store.Forwarding{AccountID: account.ID, Contact: f.Contact, Trusted: f.Trusted, Elsewhere: f.Elsewhere}
 	return nil
+}
+
+// inRealm rewrites an address in the customer's SIP domain to the one form in which numbers refer to users and groups.
+func inRealm(ctx context.Context, d *drafts.Draft, customer store.CustomerID, contact string) (string, error) {
+	c, err := d.Customer(ctx, store.Scope{}, customer)
+	if to, invalid := signaling.ReadContact(contact); invalid == nil && c.Domain != "" && to.User != "" && store.FoldDomain(to.Host) == c.Domain {
+		contact = "sip:" + to.User + "@" + d.Realm
+	}
+	return contact, err
 }
 
 // forwardingContact checks a SIP URI, or makes a tel URI of a telephone number.

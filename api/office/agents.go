@@ -37,6 +37,10 @@ func registerAgents(s *rest.Server) {
 
 // member returns store.ErrNotFound for a user who is not in the group, or no longer the customer's.
 func (h agents) member(ctx context.Context, g store.Group, name string) (store.SIPUser, error) {
+	name, err := lookup.UsernameFor(ctx, h.replica, h.realm, g.CustomerID, name)
+	if err != nil {
+		return store.SIPUser{}, err
+	}
 	u, customer, err := lookup.ReplicatedUser(ctx, h.replica, h.realm, name)
 	if err == nil && (customer != g.CustomerID || !slices.Contains(g.Members, name)) {
 		err = store.ErrNotFound

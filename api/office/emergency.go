@@ -70,15 +70,17 @@ func (h emergencySettings) prepare(
 	if b == nil {
 		return func(*store.EmergencySettings) error { return nil }, nil
 	}
-	var users []string
-	fields.Apply(&users, b.FrontDesk)
+	var users [][]string
+	if b.FrontDesk != nil {
+		users = append(users, *b.FrontDesk)
+	}
 	changed := map[string]store.Location{}
 	for name, v := range b.Locations {
 		l, err := h.locationOf(ctx, customer, v)
 		if err != nil {
 			return nil, err
 		}
-		changed[strings.TrimSpace(name)], users = l, slices.Concat(users, v.Users)
+		changed[strings.TrimSpace(name)], users = l, append(users, l.Users)
 	}
 	return func(s *store.EmergencySettings) error {
 		fields.Apply(&s.FrontDesk, b.FrontDesk)
@@ -93,23 +95,29 @@ func (h emergencySettings) prepare(
 		}
 		maps.Copy(s.Locations, changed)
 		return nil
-	}, h.checkUsers(ctx, customer, users)
+	}, h.resolveUsers(ctx, customer, users)
 }
 
-func (h emergencySettings) checkUsers(ctx context.Context, customer store.CustomerID, names []string) error {
+// resolveUsers replaces the names in some lists by the Usernames of the customer's users.
+func (h emergencySettings) resolveUsers(ctx context.Context, customer store.CustomerID, lists [][]string) error {
+	known, names := map[string]string{}, slices.Concat(lists...)
 	for page := (store.Page{Limit: rest.MaxPage}); len(names) > 0; {
 		users, err := h.store.SIPUsersOf(ctx, store.Scope{CustomerID: customer}, page)
 		if err != nil {
 			return err
 		}
-		known := map[string]bool{}
 		for _, u := range users {
-			known[u.Username], page.After = true, u.Address()
+			known[u.Username], known[u.LocalName()], page.After = u.Username, u.Username, u.Address()
 		}
-		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] })
+		names = slices.DeleteFunc(names, func(name string) bool { return known[name] != "" })
 		if len(names) > 0 && len(users) < rest.MaxPage {
 			return problem.New(http.StatusUnprocessableEntity, "user %.64q: write the name of one of the customer's SIP users%s",
 				names[0], lookup.MemberHint(ctx, h.store, customer, names[0]))
+		}
+	}
+	for _, list := range lists {
+		for i, name := range list {
+			list[i] = known[name]
 		}
 	}
 	return nil

@@ -259,7 +259,7 @@ func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []stri
 
 // colleague returns store.ErrNotFound for another customer's user too.
 func (h callGroups) colleague(ctx context.Context, customer store.CustomerID, name string) (store.SIPUser, error) {
-	u, err := h.store.SIPUser(ctx, h.realm, name)
+	u, err := lookup.UserFor(ctx, h.store, h.realm, customer, name)
 	if err == nil {
 		_, err = h.store.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
 	}

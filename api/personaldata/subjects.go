@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/people"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/sipusers"
@@ -59,16 +60,59 @@ func (h subjects) resolve(ctx context.Context, in v1.Subject) (s resolvedSubject
 	case err != nil:
 	case in.Number != "":
 		s.Subject, err = h.eraser.Salt().Number(h.country, in.Number)
-	case strings.Contains(in.User, "@"):
-		s, err = h.person(ctx, reach, in.User)
 	case in.User != "":
-		s, err = h.sipUser(ctx, reach, strings.TrimSpace(in.User), in.Unlisted)
+		s, err = h.user(ctx, reach, customer.Domain, strings.TrimSpace(in.User), in.Unlisted)
 	default:
 		s.Kind, s.profile = personal.Customer, accounts.CustomerView(customer)
 	}
 	s.Customer, s.ByOperator = reach.CustomerID, caller.CustomerID == ""
 	if err == nil && s.Kind != personal.Customer {
 		s.Dialling, err = h.dialling(ctx, s.Subject)
+	}
+	return s, err
+}
+
+// user finds a person or a SIP user. An address means a person first, and a local name a user in the customer's domain.
+func (h subjects) user(ctx context.Context, reach store.Scope, domain, name string, unlisted bool) (resolvedSubject, error) {
+	qualified, missing := store.QualifiedName(name, domain), func(err error) bool { return problem.Status(err) == http.StatusNotFound }
+	if strings.Contains(name, "@") {
+		person, err := h.person(ctx, reach, name)
+		if missing(err) {
+			if s, err := h.sipUser(ctx, reach, qualified, false); !missing(err) {
+				return s, err
+			}
+		}
+		return person, err
+	}
+	if qualified != name {
+		_, older, err := userHistory{h.store, h.realm, reach}.holder(ctx, name)
+		if err != nil {
+			return resolvedSubject{}, err
+		}
+		if s, err := h.sipUser(ctx, reach, qualified, false); older == "" && !missing(err) {
+			return s, err
+		}
+	}
+	s, err := h.sipUser(ctx, reach, name, unlisted)
+	if err == nil && unlisted && qualified != name {
+		s.Subject = s.AlsoNamed(qualified)
+	}
+	return s, err
+}
+
+// withFormerName adds a name that the user with a key has had. Records have its local part, which a colleague may have by now.
+func (h subjects) withFormerName(ctx context.Context, s personal.Subject, key, former string) (personal.Subject, error) {
+	local := store.LocalName(former)
+	if local != former {
+		s = s.AlsoNamed(former)
+	}
+	holder, err := lookup.UserFor(ctx, h.store, h.realm, s.Home, local)
+	if err != nil && !errors.Is(err, store.ErrNotFound) || holder.Domain() != "" && holder.Key() != key {
+		return s, err
+	}
+	taken, err := h.leadsElsewhere(ctx, s.Home, local, key)
+	if s = s.AlsoNamed(local); taken {
+		s = s.Reassigned(local)
 	}
 	return s, err
 }
@@ -87,7 +131,8 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	case err != nil:
 		return s, err
 	case home != "":
-		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), name).AlsoShownAs(u.Name), sipusers.View(u)}
+		names := slices.Compact([]string{name, u.LocalName()})
+		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), names...).AlsoShownAs(u.Name), sipusers.View(u)}
 	case past.customer != "":
 		s.Subject, past.usernames = h.eraser.Salt().User(past.customer, ""), append(past.usernames, name)
 	case unlisted:
@@ -97,11 +142,8 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 			`check its spelling and case. For a user who was removed long ago, name its customer and set "unlisted"`)
 	}
 	for _, former := range past.usernames {
-		s.Subject = s.AlsoNamed(former)
-		if taken, err := h.leadsElsewhere(ctx, s.Home, former, u.Key()); err != nil {
+		if s.Subject, err = h.withFormerName(ctx, s.Subject, u.Key(), former); err != nil {
 			return s, err
-		} else if taken {
-			s.Subject = s.Reassigned(former)
 		}
 	}
 	for shown := range past.displayNames {

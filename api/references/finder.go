@@ -104,6 +104,7 @@ func (f *finder) loadOffices(scope store.Scope) (users []store.OwnedUser, groups
 	for _, u := range listed(f, scope, f.db.SIPUsersOf, store.SIPUser.Address) {
 		if customer := owners[u.AccountID]; u.Realm == f.cluster.realm {
 			users = append(users, store.OwnedUser{SIPUser: u, CustomerID: customer})
+			f.dialable[member{customer, u.LocalName(), false}] = true
 			f.dialable[member{customer, u.Username, false}], f.dialable[member{customer, u.Extension, false}] = true, true
 		}
 	}

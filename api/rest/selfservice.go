@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // userOperations are all that a signed-in SIP user may use. Those with a path parameter must have {username}, which checkOwnUser compares.
@@ -28,7 +29,7 @@ func checkOwnUser(ctx huma.Context, who auth.Caller) huma.StatusError {
 		return nil
 	}
 	u, isAboutUser := ctx.URL(), ctx.Operation().Tags[0] != "Session"
-	if isAboutUser && ctx.Param("username") != who.SIPUser || u.Query().Has("realm") {
+	if isAboutUser && store.QualifiedName(ctx.Param("username"), store.DomainOf(who.SIPUser)) != who.SIPUser || u.Query().Has("realm") {
 		return problem.New(http.StatusForbidden, "you are signed in as %s, and have no access to other users", who.SIPUser)
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/drafts"
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/office"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -53,17 +54,17 @@ func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPU
 
 // checkExtension refuses an extension that would hide an emergency number, or that a colleague's user name would hide.
 func checkExtension(ctx context.Context, d *drafts.Draft, u store.SIPUser) error {
-	if err := office.CheckNotEmergency(d.Country, u.Extension); err != nil || u.Extension == u.Username {
-		return err
-	}
-	namesake, err := d.SIPUser(ctx, u.Realm, u.Extension)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	} else if err != nil {
+	if err := office.CheckNotEmergency(d.Country, u.Extension); err != nil || u.Extension == u.LocalName() {
 		return err
 	}
 	own, err := d.Account(ctx, store.Scope{}, u.AccountID)
 	if err != nil {
+		return err
+	}
+	namesake, err := lookup.UserFor(ctx, d, u.Realm, own.CustomerID, u.Extension)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	} else if err != nil {
 		return err
 	}
 	other, err := d.Account(ctx, store.Scope{}, namesake.AccountID)

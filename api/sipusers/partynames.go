@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -29,13 +30,13 @@ func (n partyNames) of(ctx context.Context, c v1.UserCall) string {
 func (n partyNames) find(ctx context.Context, c v1.UserCall) string {
 	if c.Direction == "outgoing" { // an outside caller's number may look like an extension
 		if u, err := n.replica.SIPUserByExtension(ctx, n.scope.CustomerID, c.Party); err == nil {
-			return cmp.Or(u.Name, u.Username)
+			return cmp.Or(u.Name, u.LocalName())
 		}
 		if groups, _ := n.replica.FindGroups(ctx, n.scope, c.Party); len(groups) == 1 {
 			return groups[0].Name
 		}
 	}
-	u, err := n.replica.SIPUser(ctx, n.realm, c.Party)
+	u, err := lookup.UserFor(ctx, n.replica, n.realm, n.scope.CustomerID, c.Party)
 	if err == nil {
 		_, err = n.replica.Account(ctx, n.scope, u.AccountID)
 	}

@@ -1,6 +1,7 @@
 package sipusers
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -26,17 +27,16 @@ type phoneAccounts struct {
 	store            store.SIPUsers
 	phoneServer      string
 	customerSIPUsers int
-	realm            string
 	drafts           drafts.Drafter
 }
 
 func registerPhoneAccounts(s *rest.Server) {
 	h := phoneAccounts{
-		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, realm: s.Realm, drafts: drafts.New(s),
+		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, drafts: drafts.New(s),
 	}
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users", ID: "add-sip-user", Tag: "Callers",
 		Summary: "Add a SIP user with a generated password",
-		Doc: "Only this response contains the password. A username that a customer chooses gets the customer's suffix. " +
+		Doc: "Only this response contains the password. A username that a customer without a SIP domain chooses gets its suffix. " +
 			"The setting customer-sip-users limits how many users a customer can add.",
 		Access: auth.Manager, Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, h.add)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users/{username}/password", ID: "reset-sip-password", Tag: "Callers",
@@ -56,9 +56,7 @@ func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }
 	b, caller := in.Body, auth.CallerOf(ctx)
 	err := checkSelfService(ctx, h.customerSIPUsers)
 	if err == nil && !caller.Administers() {
-		if b.Username, err = customerUsername(caller.Scope.CustomerID, b.Username); err == nil {
-			err = h.checkLimit(ctx, caller.Scope)
-		}
+		err = h.checkLimit(ctx, caller.Scope)
 	}
 	if err != nil {
 		return nil, err
@@ -70,22 +68,37 @@ func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }
 		Account: b.Account, Password: GeneratePassword(),
 		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
 	}}
-	err = h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) error {
-		switch _, err := d.SIPUser(ctx, d.Realm, b.Username); {
-		case err == nil:
-			return problem.New(http.StatusConflict, "the username %q is taken; choose another", b.Username)
-		case !errors.Is(err, store.ErrNotFound):
-			return err
+	var u store.SIPUser
+	err = h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) (err error) {
+		if u, err = userToAdd(ctx, d, b.Account, b.Username); err == nil {
+			put.Username = u.Username
+			_, err = PutUser(ctx, d, put)
 		}
-		_, err := PutUser(ctx, d, put)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Reply[v1.PhoneSettings]{
-		Body: v1.PhoneSettings{Server: h.phoneServer, Username: b.Username, Realm: h.realm, Password: put.Body.Password},
-	}, nil
+	return &rest.Reply[v1.PhoneSettings]{Body: phoneSettings(h.phoneServer, u, put.Body.Password)}, nil
+}
+
+// userToAdd returns the Username and Realm of a new user, unless its name is taken.
+func userToAdd(ctx context.Context, d *drafts.Draft, account, name string) (u store.SIPUser, _ error) {
+	a, err := lookup.AccountIn(ctx, d, account)
+	if err != nil {
+		return u, err
+	}
+	c, err := d.Customer(ctx, store.Scope{}, a.CustomerID)
+	if err == nil && !auth.CallerOf(ctx).Administers() {
+		name, err = chosenUsername(c, name)
+	}
+	if err != nil {
+		return u, err
+	}
+	if u, err = UserToPut(ctx, d, a, name, ""); errors.Is(err, store.ErrNotFound) {
+		return u, nil
+	}
+	return u, cmp.Or[error](err, problem.New(http.StatusConflict, "the username %q is taken; choose another", name))
 }
 
 func (h phoneAccounts) checkLimit(ctx context.Context, customer store.Scope) error {
@@ -126,10 +139,9 @@ func resetSIPPassword(ctx context.Context, d *drafts.Draft, in *struct {
 		return nil, err
 	}
 	password := GeneratePassword()
-	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, password)
+	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), password)
 	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
-	return &rest.Reply[v1.PhoneSettings]{Body: v1.PhoneSettings{Server: d.PhoneServer, Username: u.Username, Realm: u.Realm,
-		Password: password}}, nil
+	return &rest.Reply[v1.PhoneSettings]{Body: phoneSettings(d.PhoneServer, u, password)}, nil
 }

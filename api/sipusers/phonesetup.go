@@ -34,8 +34,8 @@ func (h phoneSetup) get(ctx context.Context, in *lookup.InUser) (*rest.Reply[v1.
 	if err != nil {
 		return nil, err
 	}
-	v := v1.PhoneSetup{Server: h.phoneServer, Username: u.Username, Name: u.Name, Extension: u.Extension, Number: u.Number,
-		CallsOut: u.CallsOut, MayResetPassword: checkSelfService(ctx, h.customerSIPUsers) == nil, Phones: []string{}}
+	v := v1.PhoneSetup{Server: h.phoneServer, Username: u.LocalName(), Domain: u.Domain(), Name: u.Name, Extension: u.Extension,
+		Number: u.Number, CallsOut: u.CallsOut, MayResetPassword: checkSelfService(ctx, h.customerSIPUsers) == nil, Phones: []string{}}
 	if h.phones != nil {
 		for _, b := range h.phones.Phones(ctx, []store.SIPUser{u})[u.Username] {
 			v.Phones = append(v.Phones, b.Agent)

@@ -120,11 +120,17 @@ func (h UserResource) ListUsers(ctx context.Context, scope store.Scope, in *stru
 
 // visibleUser finds a user within the caller's scope. Another customer's user gives the same error as a missing one.
 func visibleUser(ctx context.Context, db lookup.Store, defaultRealm string, realm, username string) (store.SIPUser, error) {
-	u, err := db.SIPUser(ctx, cmp.Or(realm, defaultRealm), username)
-	if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
+	scope := auth.CallerOf(ctx).Scope
+	u, err := lookup.UserFor(ctx, db, cmp.Or(realm, defaultRealm), scope.CustomerID, username)
+	if errors.Is(err, store.ErrNotFound) && realm != "" && realm != defaultRealm { // the realm may be a SIP domain
+		u, err = db.SIPUser(ctx, defaultRealm, store.QualifiedName(username, realm))
+	}
+	if err == nil && scope.CustomerID != "" {
 		_, err = db.Account(ctx, scope, u.AccountID)
 	}
-	if errors.Is(err, store.ErrNotFound) {
+	if errors.Is(err, store.ErrNotFound) && scope.CustomerID == "" && realm+store.DomainOf(username) == "" {
+		return u, fmt.Errorf("SIP user %q: %w; for one in a SIP domain or another realm, write NAME@DOMAIN", username, store.ErrNotFound)
+	} else if errors.Is(err, store.ErrNotFound) {
 		return store.SIPUser{}, fmt.Errorf("SIP user %q: %w", username, store.ErrNotFound)
 	}
 	return u, err
@@ -172,10 +178,14 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	lookup.InUser
 	Body v1.PutSIPUser
 }) (*rest.Reply[v1.SIPUser], error) {
-	b, realm := in.Body, cmp.Or(in.Body.Realm, d.Realm)
-	u, err := d.SIPUser(ctx, realm, in.Username)
+	b := in.Body
+	a, err := lookup.AccountIn(ctx, d, b.Account)
+	if err != nil {
+		return nil, err
+	}
+	u, err := UserToPut(ctx, d, a, in.Username, b.Realm)
 	if errors.Is(err, store.ErrNotFound) {
-		u, err = store.SIPUser{ID: store.NewUserID(), Username: in.Username, Realm: realm, CallsOut: true}, nil
+		u.ID, u.CallsOut, err = store.NewUserID(), true, nil
 	} else if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
 		if _, err = d.Account(ctx, scope, u.AccountID); errors.Is(err, store.ErrNotFound) {
 			err = problem.New(http.StatusConflict, "the username %q is taken; choose another", in.Username)
@@ -185,10 +195,6 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 		return nil, err
 	}
 	old := u
-	a, err := lookup.AccountIn(ctx, d, b.Account)
-	if err != nil {
-		return nil, err
-	}
 	if err := setCalling(ctx, d, &u, v1.SIPUserEdit{CallsOut: b.CallsOut, Name: b.Name, Number: b.Number}); err != nil {
 		return nil, err
 	}
@@ -196,7 +202,7 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := setOffice(ctx, d, &u, b.SIPUserOffice); err != nil {
 		return nil, err
 	}
-	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, b.Password)
+	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), b.Password)
 	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
@@ -223,7 +229,6 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := setCalling(ctx, d, &u, b); err != nil {
 		return nil, err
 	}
-	fields.Apply(&u.Username, b.Username)
 	if b.Account != nil {
 		a, err := lookup.AccountIn(ctx, d, *b.Account)
 		if err != nil {
@@ -231,12 +236,15 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 		}
 		u.AccountID = a.ID
 	}
+	if err := setUsername(ctx, d, &u, b.Username); err != nil {
+		return nil, err
+	}
 	if err := setOffice(ctx, d, &u, b.SIPUserOffice); err != nil {
 		return nil, err
 	}
 	switch {
 	case b.Password != nil:
-		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, *b.Password)
+		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), *b.Password)
 	case u.Username != old.Username:
 		return nil, problem.New(http.StatusUnprocessableEntity,
 			"password: required with a new username, because both are stored in one digest hash")
@@ -261,18 +269,17 @@ func (h UserResource) removeUser(ctx context.Context, in *struct {
 	if err := checkSelfService(ctx, h.customerSIPUsers); err != nil {
 		return nil, err
 	}
-	realm := cmp.Or(in.Realm, h.realm)
-	if auth.CallerOf(ctx).Scope.CustomerID != "" {
-		if _, err := visibleUser(ctx, h.store, h.realm, realm, in.Username); err != nil {
-			return nil, err
-		}
+	stored, err := visibleUser(ctx, h.store, h.realm, in.Realm, in.Username)
+	if err != nil {
+		return nil, err
 	}
-	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, realm, in.Username)
+	realm := stored.Realm
+	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, realm, stored.Username)
 	if lookupErr != nil && !errors.Is(lookupErr, store.ErrNotFound) {
 		return nil, lookupErr
 	}
 	// A user that the replica lacks is too new to have any state. Users of other realms have none, but may have the same key.
-	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookupErr != nil || realm != h.realm {
+	if err := h.store.DeleteSIPUser(ctx, realm, stored.Username); err != nil || lookupErr != nil || realm != h.realm {
 		return &rest.Empty{}, err
 	}
 	return &rest.Empty{}, backend.AfterSave(ctx, func(context.Context) error {

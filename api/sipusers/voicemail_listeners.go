@@ -72,7 +72,11 @@ func (h sharedMailboxes) putListeners(ctx context.Context, in *struct {
 
 // colleague finds a customer's user by name or extension.
 func (h sharedMailboxes) colleague(ctx context.Context, customer store.CustomerID, name string) (store.SIPUser, error) {
-	u, owner, err := lookup.ReplicatedUser(ctx, h.replica, h.realm, name)
+	username, err := lookup.UsernameFor(ctx, h.replica, h.realm, customer, name)
+	if err != nil {
+		return store.SIPUser{}, err
+	}
+	u, owner, err := lookup.ReplicatedUser(ctx, h.replica, h.realm, username)
 	if errors.Is(err, store.ErrNotFound) || err == nil && owner != customer {
 		u, err = h.replica.SIPUserByExtension(ctx, customer, name)
 	}

@@ -97,7 +97,7 @@ func xdrView(x store.XDR) v1.XDR {
 		WaitedSeconds: int64(x.Waited / time.Second), BilledSeconds: int64(x.Billed / time.Second), Rate: pricing.RateView(x.Currency)(x.Rate),
 		Amount: x.Amount, Currency: x.Currency, Cause: string(x.Cause), Quality: x.Quality, Inbound: scoreView(x.Inbound),
 		Outbound: scoreView(x.Outbound), RecordedAt: x.RecordedAt, Provisional: x.Provisional, Correction: correctionView(x.Correction),
-		RecordUser: v1.RecordUser{User: x.User.Name, UserID: x.User.Key}}
+		RecordUser: v1.RecordUser{User: store.LocalName(x.User.Name), UserID: x.User.Key}}
 }
 
 // XDRFor shows a record, to operators with what its carrier charges.

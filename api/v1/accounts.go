@@ -10,6 +10,7 @@ import (
 type Customer struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
+	Domain    string    `json:"domain,omitempty" doc:"Its own SIP domain" example:"acme.example.com"`
 	BlockedBy string    `json:"blockedBy,omitempty" enum:"operator,reseller" doc:"Absent unless the customer is blocked"`
 	CreatedAt time.Time `json:"createdAt"`
 	RemovedAt time.Time `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
@@ -22,7 +23,14 @@ type Rename struct {
 
 // NewCustomer is the request to create a customer.
 type NewCustomer struct {
-	Name string `json:"name" minLength:"1" maxLength:"255" doc:"Unique" example:"Acme"`
+	Name   string `json:"name" minLength:"1" maxLength:"255" doc:"Unique" example:"Acme"`
+	Domain string `json:"domain,omitempty" maxLength:"255" doc:"Its own SIP domain. Operators only" example:"acme.example.com"`
+}
+
+// CustomerEdit changes only the fields that are set.
+type CustomerEdit struct {
+	Name   *string `json:"name,omitempty" minLength:"1" maxLength:"255" doc:"New name"`
+	Domain *string `json:"domain,omitempty" maxLength:"255" doc:"Its own SIP domain; empty removes it. Operators only. Fixed while it has users"`
 }
 
 // Account owns rooms and pays for them.

@@ -98,7 +98,7 @@ type CallRuleEdit struct {
 
 // SIPUser may call with a password.
 type SIPUser struct {
-	Username    string          `json:"username"`
+	Username    string          `json:"username" doc:"In a SIP domain: NAME@DOMAIN"`
 	Realm       string          `json:"realm"`
 	AccountID   string          `json:"accountId"`
 	AccountName string          `json:"accountName,omitempty"`
@@ -126,7 +126,7 @@ type Phone struct {
 
 // SIPUserEdit changes only the fields that are set.
 type SIPUserEdit struct {
-	Username *string `json:"username,omitempty" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"characters that need no escaping in a SIP URI" doc:"New username. Requires the password, because both are stored in one digest hash"`
+	Username *string `json:"username,omitempty" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+(@[A-Za-z0-9.-]+)?$" patternDescription:"characters that need no escaping in a SIP URI" doc:"New username. Requires the password, because both are stored in one digest hash"`
 	Account  *string `json:"account,omitempty" minLength:"1" maxLength:"255" doc:"Id or name"`
 	Password *string `json:"password,omitempty" minLength:"8" maxLength:"128" writeOnly:"true" doc:"Only its hashes are stored"`
 	CallsOut *bool   `json:"callsOut,omitempty" doc:"It may dial outside numbers, within its account's limits"`
@@ -139,7 +139,7 @@ type SIPUserEdit struct {
 type PutSIPUser struct {
 	Account  string  `json:"account" minLength:"1" maxLength:"255" doc:"Id or name"`
 	Password string  `json:"password" minLength:"8" maxLength:"128" writeOnly:"true" doc:"Only its hashes are stored"`
-	Realm    string  `json:"realm,omitempty" maxLength:"128" doc:"Empty: the node's realm"`
+	Realm    string  `json:"realm,omitempty" maxLength:"128" doc:"If given, the node's realm or the customer's SIP domain"`
 	CallsOut *bool   `json:"callsOut,omitempty" doc:"It may dial outside numbers, within its account's limits. Default for a new user: true"`
 	Name     *string `json:"name,omitempty" maxLength:"64" doc:"Display name that called phones show; empty removes it" example:"Alice Smith"`
 	Number   *string `json:"number,omitempty" maxLength:"64" doc:"Caller ID of its outside calls: an access number of its customer. Empty: the account's" example:"+49 89 123452"`

@@ -4,7 +4,7 @@ import "time"
 
 // SIPUserSignIn has the credentials of a SIP user.
 type SIPUserSignIn struct {
-	Username string `json:"username" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"a SIP user name"`
+	Username string `json:"username" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+(@[A-Za-z0-9.-]+)?$" patternDescription:"a SIP user name"`
 	Password string `json:"password,omitempty" minLength:"1" maxLength:"128" writeOnly:"true"`
 	PIN      string `json:"pin,omitempty" maxLength:"10" writeOnly:"true" doc:"The PIN of the user's mailbox, if it has one"`
 
@@ -35,6 +35,7 @@ type UserCall struct {
 type PhoneSetup struct {
 	Server           string   `json:"server" doc:"The registrar and proxy: HOST or HOST:PORT" example:"sip.example.com"`
 	Username         string   `json:"username"`
+	Domain           string   `json:"domain,omitempty" doc:"Its SIP domain, if any. The server is then the outbound proxy"`
 	Name             string   `json:"name,omitempty" doc:"Display name"`
 	Extension        string   `json:"extension,omitempty"`
 	Number           string   `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's"`

@@ -48,7 +48,7 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 		return c.StoreFailed("link", err)
 	}
 	c.Party.Name = displayName(in.From().Display)
-	c.Row.CustomerID, c.Row.From, c.Row.To, c.Row.Withheld = link.Customer, c.Party.Name, link.To, false
+	c.Row.CustomerID, c.Row.From, c.Row.To, c.Row.Withheld = link.Customer, c.Party.Name, store.ShownName(link.To), false
 	if err := s.config.Limits.Admit(ctx, c, limitsOf(record, in.Source().Addr())...); err != nil {
 		return refusedUnavailable.addTo(&call.Rejection{Status: 486, Cause: store.CauseLimit, Step: "link", Detail: err.Error()})
 	}
@@ -137,7 +137,7 @@ func (s *Service) userOf(ctx context.Context, link weblink.Call) (n dialplan.Han
 		return n, "", err
 	}
 	account, err := names.Account(ctx, store.Scope{}, user.AccountID)
-	return forwarded(link.To, account.CustomerID, account.ID, names.AddressOf(link.To)), user.Key(), err
+	return forwarded(user.LocalName(), account.CustomerID, account.ID, names.AddressOf(link.To)), user.Key(), err
 }
 
 // groupOf forwards to the group's id, for its name may have spaces.

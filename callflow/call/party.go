@@ -74,13 +74,16 @@ func (p *Party) CheckHops() *Rejection {
 	return &Rejection{Status: 483, Step: "forward", Detail: "the call was passed on too often"}
 }
 
+// LocalName returns User as records and colleagues write it.
+func (p Party) LocalName() string { return store.LocalName(p.User) }
+
 // Outgoing reports whether this side has made the call.
 func (c *Call) Outgoing() bool { return c.Row.Direction == Outbound }
 
 // Numbers returns the number of the remote party and that of this side, whichever has called.
 func (c *Call) Numbers() (remote, local string) {
 	if c.Outgoing() {
-		return cmp.Or(c.Party.MobileOf, c.Row.To), c.Row.From
+		return cmp.Or(store.LocalName(c.Party.MobileOf), c.Row.To), c.Row.From
 	}
 	return c.Row.From, c.Row.To
 }
@@ -143,13 +146,13 @@ func (c *Call) Forwarded() store.CallerIdentity {
 // caller may claim any number. If that is an access number of another customer, the authenticated user or else the called
 // number replaces it.
 func (c *Call) CallerID(name string, customer store.CustomerID) string {
-	if c.Outgoing() || c.Party.Asserted || name == c.Party.User || !strings.ContainsAny(name, "0123456789") {
+	if c.Outgoing() || c.Party.Asserted || name == c.Party.LocalName() || !strings.ContainsAny(name, "0123456789") {
 		return name
 	}
 	if claimed, err := c.lookUpClaimed(name); err == nil && (!claimed.ours || claimed.owner == customer) {
 		return name
 	}
-	return cmp.Or(c.Party.User, c.Target.Number)
+	return cmp.Or(c.Party.LocalName(), c.Target.Number)
 }
 
 // claimedNumber is a caller's number that has been looked up. A caller who joins or moves has no audio while it waits for the database.

@@ -30,6 +30,6 @@ func (p plan) userOf(n Handler) string {
 	if err != nil || !p.isOurs(a) {
 		return ""
 	}
-	user, _ := p.facts.User(a.name()) // it may be a group
+	user, _ := p.named(n.CustomerID, a.name()) // it may be a group
 	return user.Username
 }

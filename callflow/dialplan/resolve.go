@@ -27,6 +27,8 @@ var (
 type Facts interface {
 	Country() telephone.Country
 	Realm() string
+	// Domain returns a customer's SIP domain, or "".
+	Domain(store.CustomerID) string
 	// AccessNumber returns store.ErrNotFound for a number that is not ours.
 	AccessNumber(telephone.Number) (store.AccessNumber, error)
 	Service(code string) (app store.Application, found bool)
@@ -96,7 +98,22 @@ type plan struct {
 	inShortcut bool // a speed dial cannot lead to another
 }
 
-func (p plan) isOurs(a Address) bool { return strings.EqualFold(a.Host, p.facts.Realm()) }
+// isOurs reports whether an address names a user or a group. A number's forwarding to the customer's domain is older than the domain,
+// and leads to the phone system that has had this name.
+func (p plan) isOurs(a Address) bool {
+	return strings.EqualFold(a.Host, p.facts.Realm()) ||
+		p.Origin != FromForwarding && a.Host != "" && strings.EqualFold(a.Host, p.facts.Domain(p.Customer))
+}
+
+// named returns the user with a name in a customer's domain, or else without a domain. That may be another customer's.
+func (p plan) named(c store.CustomerID, name string) (store.SIPUser, store.CustomerID) {
+	if domain := p.facts.Domain(c); domain != "" {
+		if u, customer := p.facts.User(store.QualifiedName(name, domain)); customer != "" {
+			return u, customer
+		}
+	}
+	return p.facts.User(name)
+}
 
 // typed resolves a number that may have spaces, letters or a national prefix.
 func (p plan) typed(text string) (Target, error) {
@@ -265,7 +282,7 @@ func (p plan) host(a Address) (Target, error) {
 
 // user resolves a user name, an extension or a group.
 func (p plan) user(name string) (Target, error) {
-	if u, customer := p.facts.User(name); customer != "" && customer == p.Customer {
+	if u, customer := p.named(p.Customer, name); customer != "" && customer == p.Customer {
 		return Target{Kind: SIPUser, Name: u.Username, User: u}, nil
 	}
 	if t, found := p.member(name); found {

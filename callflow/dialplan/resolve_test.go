@@ -15,8 +15,9 @@ import (
 // catalogue has the customers acme and other, in Germany, with carriers for German numbers only.
 type catalogue struct{}
 
-func (catalogue) Country() telephone.Country { c, _ := telephone.In("DE"); return c }
-func (catalogue) Realm() string              { return "conclave" }
+func (catalogue) Country() telephone.Country     { c, _ := telephone.In("DE"); return c }
+func (catalogue) Domain(store.CustomerID) string { return "" }
+func (catalogue) Realm() string                  { return "conclave" }
 
 func (catalogue) AccessNumber(n telephone.Number) (store.AccessNumber, error) {
 	for form := range n.Forms() {

@@ -52,7 +52,7 @@ func (t Target) withoutPrefix(dialled string) string {
 	case (t.Kind == SIPUser || t.Kind == Group) && isDigits(dialled) && t.Shortcut == "":
 		return dialled
 	}
-	return t.Name
+	return t.Label()
 }
 
 // IsFeature reports whether the target is the application behind a feature code.

@@ -79,6 +79,14 @@ func (t Target) CallerID() string {
 	if t.IsNumber() && t.RouteKind() == store.RouteOrdinary {
 		return "+" + t.Name
 	}
+	return t.Label()
+}
+
+// Label is Name as records and colleagues write it: a SIP user has no domain there.
+func (t Target) Label() string {
+	if t.Kind == SIPUser {
+		return store.LocalName(t.Name)
+	}
 	return t.Name
 }
 

@@ -12,6 +12,7 @@ import (
 type Catalogue interface {
 	Offices
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
+	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error)
 	CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error)
@@ -45,8 +46,10 @@ func (d Directory) User(ctx context.Context, name string) (store.SIPUser, store.
 	return user, account.CustomerID
 }
 
-// AddressOf returns a SIP user's address of record. A number that is forwarded to it rings the user's phones.
-func (d Directory) AddressOf(user string) string { return "sip:" + user + "@" + d.Realm }
+// AddressOf returns a SIP user's address within its customer. A number that is forwarded to it rings the user's phones.
+func (d Directory) AddressOf(user string) string {
+	return "sip:" + store.LocalName(user) + "@" + d.Realm
+}
 
 // RoomAt returns the room of a conference URI (RFC 4579), whose user part is the room's id.
 func (d Directory) RoomAt(ctx context.Context, id string) (room store.Room, found bool) {

@@ -10,6 +10,7 @@ import (
 type Logins interface {
 	Usable() bool
 	User(realm, name string) (store.SIPUser, store.CustomerID)
+	DomainOwner(domain string) store.CustomerID
 	Rules() []store.CallRule
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
 	Outdated(name string) bool

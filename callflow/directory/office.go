@@ -31,7 +31,7 @@ func (d Directory) Settings(ctx context.Context, c store.CustomerID) store.Offic
 
 // Colleague returns a customer's user by name or extension. The users of other customers do not exist for it.
 func (d Directory) Colleague(ctx context.Context, c store.CustomerID, name string) (user store.SIPUser, found bool) {
-	if user, customer := d.User(ctx, name); customer != "" && customer == c {
+	if user, found := d.UserOf(ctx, c, name); found {
 		return user, true
 	}
 	return d.Extension(ctx, c, name)

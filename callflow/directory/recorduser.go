@@ -13,7 +13,7 @@ func (d Directory) RecordUser(ctx context.Context, payer store.CustomerID, name 
 	if name == "" {
 		return store.RecordUser{}
 	}
-	if user, customer := d.User(Local(ctx), name); customer != "" && customer == payer {
+	if user, found := d.UserOf(Local(ctx), payer, name); found {
 		return user.ForRecords()
 	}
 	return store.RecordUser{}

@@ -63,7 +63,7 @@ func pidfLO(user store.SIPUser, l store.Location, now time.Time) string {
 	civic.Geopriv.Method, civic.Geopriv.Info.Address = "Manual", &civicAddress{
 		Country: string(a.Country), A1: a.State, A3: a.City, RD: a.Street, HNO: number, HNS: suffix, FLR: a.Floor, PC: a.Postcode, ROOM: a.Room,
 	}
-	p := presence{Entity: "pres:" + url.QueryEscape(user.Username) + "@" + url.QueryEscape(user.Realm), Tuples: []tuple{civic}}
+	p := presence{Entity: "pres:" + url.QueryEscape(user.LocalName()) + "@" + url.QueryEscape(user.DigestRealm()), Tuples: []tuple{civic}}
 	if !l.Coordinates.IsZero() {
 		geodetic := newTuple("point") // without the optional method, because some carriers take no coordinates that are "Manual"
 		geodetic.Geopriv.Info.Point = &point{

@@ -80,14 +80,14 @@ func (s *Service) GoesFirst(in *signaling.Invite) bool {
 	}
 	sender := in.Source().Addr().String()
 	if s.IsRegistered(in) {
-		sender += " " + in.From().User
+		sender += " " + s.config.Caller(in.Origin)
 	}
 	return s.early.Allow(sender, s.node.Clock.Now())
 }
 
 // IsRegistered reports whether an INVITE has come by the flow of a phone of the user in its From.
 func (s *Service) IsRegistered(in *signaling.Invite) bool {
-	return s.config.Registrar.IsPhoneOf(in.From().User, in.Flow())
+	return s.config.Registrar.IsPhoneOf(s.config.Caller(in.Origin), in.Flow())
 }
 
 // PassesLockout reports whether the password of a user who is locked out counts for an INVITE that goes first.

@@ -40,6 +40,8 @@ type Caller struct {
 
 // Config is what a Service depends on.
 type Config struct {
+	// Caller returns the Username that a request claims, from memory.
+	Caller    func(signaling.Origin) string
 	Directory directory.Directory
 	Dialer    *outbound.Dialer
 	Registrar *registrar.Service
@@ -70,7 +72,7 @@ func New(node *call.Node, c Config) *Service {
 func (p *Phone) Admit(c *call.Call, number string, routed bool) {
 	s, user := p.service, p.user
 	c.Party.Customer = p.customer
-	c.Row.From, c.Row.To, c.Row.CustomerID, c.Row.Withheld = user.Username, number, p.customer, false
+	c.Row.From, c.Row.To, c.Row.CustomerID, c.Row.Withheld = user.LocalName(), number, p.customer, false
 	c.Target = dialplan.Handler{Number: number, Application: Unavailable}
 	part := s.attach(c)
 	p.invite.SetNotes(failingNotes)

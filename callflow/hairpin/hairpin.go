@@ -109,7 +109,7 @@ func (s *Service) take(sipCallID string, by store.CallID) *invitation {
 
 func (s *Service) identify(c *call.Call, in *invitation) {
 	id := in.caller
-	from := cmp.Or(id.Number, id.User)
+	from := cmp.Or(id.Number, store.LocalName(id.User))
 	c.Row.From, c.Row.Withheld = cmp.Or(from, call.Anonymous), id.Withheld || from == ""
 	c.Party = call.Party{
 		Name: id.Name, Asserted: id.Asserted, User: id.User, Customer: id.Customer, Outside: id.Outside, Verstat: id.Verstat,

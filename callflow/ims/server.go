@@ -128,7 +128,7 @@ func (s Server) serve(ctx context.Context, c *call.Call, session *store.IMSSessi
 	if user.Username != "" {
 		// Without the number's id, the call that continues to the user does not count as diverted.
 		c.Target = dialplan.Handler{
-			Number: cmp.Or(session.Number, user.Username), Application: store.ApplicationForward, Language: found.number.Language,
+			Number: cmp.Or(session.Number, user.LocalName()), Application: store.ApplicationForward, Language: found.number.Language,
 			Forwarding: store.Forwarding{
 				AccountID: cmp.Or(found.number.Forwarding.AccountID, user.AccountID), Contact: s.Directory.AddressOf(user.Username),
 			},
@@ -158,7 +158,7 @@ func (s Server) find(ctx context.Context, node *call.Node, name string) (found s
 	found.customer = found.number.CustomerID
 	if to, err := signaling.ReadContact(found.number.Forwarding.Contact); err == nil && strings.EqualFold(to.Host, s.Directory.Realm) {
 		name, _ = url.PathUnescape(to.User)
-		if user, customer := s.Directory.User(ctx, name); customer != "" && customer == found.customer {
+		if user, exists := s.Directory.UserOf(ctx, found.customer, name); exists {
 			found.user = user
 		}
 	}

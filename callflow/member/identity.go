@@ -146,7 +146,7 @@ func (i *Identity) isTold() bool {
 // connected returns what a phone is shown of a party. A service, such as a mailbox, has nothing to show.
 func (i *Identity) connected(p roster.Party) (_ call.Connected, known bool) {
 	c, names := i.member.call, i.member.service.config.Directory
-	to := call.Connected{Name: p.Name, Number: cmp.Or(p.User, p.Number), Realm: names.Realm}
+	to := call.Connected{Name: p.Name, Number: cmp.Or(store.LocalName(p.User), p.Number), Realm: names.Realm}
 	digits, international := strings.CutPrefix(to.Number, "+")
 	switch {
 	case p.Withheld:

@@ -140,7 +140,7 @@ var noRoom conference.Spec
 
 func (s *Service) addStay(m *Member) {
 	p := m.stay().Participant
-	origin := Origin{Call: p.CallID, Caller: cmp.Or(m.call.Party.MobileOf, p.Caller), Called: p.Called, Ingress: p.Ingress}
+	origin := Origin{Call: p.CallID, Caller: cmp.Or(store.LocalName(m.call.Party.MobileOf), p.Caller), Called: p.Called, Ingress: p.Ingress}
 	origin.JoinedAt = p.JoinedAt.UTC().Truncate(time.Microsecond) // as the database stores it
 	s.mu.Lock()
 	defer s.mu.Unlock()

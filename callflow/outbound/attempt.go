@@ -49,8 +49,8 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		in.Contact = target.Name
 	}
 	c := d.node.NewCall(store.Call{
-		ID: in.id, CustomerID: in.Room.CustomerID, Direction: call.Outbound, From: in.shown.Number, To: target.Name, Withheld: in.Withheld,
-		Node: d.node.Place, StartedAt: d.node.Clock.Now().UTC(), Root: in.root,
+		ID: in.id, CustomerID: in.Room.CustomerID, Direction: call.Outbound, From: in.shown.Number, To: target.Label(),
+		Withheld: in.Withheld, Node: d.node.Place, StartedAt: d.node.Clock.Now().UTC(), Root: in.root,
 	})
 	if b := in.forked.branch; b != nil && in.forked.phone != nil {
 		c.Row.SIPCallID = b.Ringing.SIPCallID

@@ -67,7 +67,7 @@ func (d *Dialer) BridgeTo(t dialplan.Target) dialplan.Handler {
 	if !t.IsNumber() {
 		f = store.Forwarding{AccountID: t.Grant.Payer, Contact: d.config.Directory.AddressOf(t.AddressName()), Intercom: t.Grant.Intercom}
 	}
-	return dialplan.Handler{Number: t.Name, Application: store.ApplicationForward, Forwarding: f}
+	return dialplan.Handler{Number: t.Label(), Application: store.ApplicationForward, Forwarding: f}
 }
 
 // ForwardingRoom is TwoPartyRoom for a handler that forwards calls.

@@ -61,7 +61,7 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 		r.Headers = append(r.Headers, signaling.Header{Name: "P-Asserted-Identity", Value: asserted})
 	}
 	if a.in.forked.phone != nil { // its Contact may be long, and says nothing about the call
-		uri = uriOf(a.in.forked.phone.User)
+		uri = uriOf(store.LocalName(a.in.forked.phone.User))
 	}
 	r.Headers = append(r.Headers, call.SIPHeaders(shown.SIPHeaders(uriOf, uri))...)
 	return r
@@ -93,7 +93,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	defer stop()
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)
 	r := a.request(phone.URI)
-	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
+	r.To, r.Flow, r.Path = phone.Party(phone.Flow.Local.String()), &phone.Flow, phone.Path
 	if phone.Push != nil {
 		ctx, stop = a.withWakeTimeout(ctx)
 		defer stop()

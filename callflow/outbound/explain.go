@@ -95,7 +95,8 @@ func (d *Dialer) withCallerID(ctx context.Context, user *store.SIPUser, a store.
 		err = d.present(ctx, &in, a, t)
 	} else {
 		in, _, err = d.secondLeg(ctx, d.BridgeTo(t), store.CallerIdentity{
-			Name: user.Name, Number: user.Username, User: user.Username, Customer: a.CustomerID, Outside: user.Number, Withheld: t.Grant.Withheld,
+			Name: user.Name, Number: user.LocalName(), User: user.Username, Customer: a.CustomerID,
+			Outside: user.Number, Withheld: t.Grant.Withheld,
 		})
 	}
 	if err != nil || !t.IsNumber() {

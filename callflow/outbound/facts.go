@@ -47,6 +47,8 @@ func (f facts) Country() telephone.Country { return f.node.Country }
 
 func (f facts) Realm() string { return f.config.Directory.Realm }
 
+func (f facts) Domain(c store.CustomerID) string { return f.config.Directory.DomainOf(f.ctx, c) }
+
 func (f facts) AccessNumber(n telephone.Number) (store.AccessNumber, error) {
 	own, err := f.node.Billing.AuthorizeNumber(f.ctx, n)
 	if errors.Is(err, billing.ErrUnknownNumber) {

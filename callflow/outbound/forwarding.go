@@ -117,7 +117,7 @@ func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
 	if !c.callerWaits() || !c.user.VoiceMail.Or(c.office(ctx).VoiceMail) {
 		return false
 	}
-	_, err := c.dialer.Invite(ctx, c.next(dialplan.Feature(store.FeatureLeaveMessage, c.user.Username), when))
+	_, err := c.dialer.Invite(ctx, c.next(dialplan.Feature(store.FeatureLeaveMessage, c.user.LocalName()), when))
 	if err != nil {
 		c.dialer.node.Logger.Warn("call to a mailbox refused", "user", c.user.Username, "reason", err)
 	}

@@ -40,7 +40,7 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	defer d.node.Tasks.Done()
 	in.id, in.Role = in.newCallID(), cmp.Or(in.Role, in.Room.GuestRole)
 	in.root = cmp.Or(in.root, in.Room.Root).OrFirst(in.id, "")
-	stay := d.Participant(in.Room, in.id, in.Role, in.shown.Number, target.Name)
+	stay := d.Participant(in.Room, in.id, in.Role, in.shown.Number, target.Label())
 	stay.AccountID, stay.Concealed, stay.JoinedAt = payer.ID, in.Withheld, d.node.Clock.Now().Add(in.Waiting.ringTime())
 	stay.User = in.recordUser(ctx, d.config.Directory, target)
 	permit, err := d.Gate.Authorize(ctx, gate.Request{

@@ -24,7 +24,7 @@ func (in Invitation) redirected(to dialplan.Destination, by, reason string) Invi
 	in.CausedBy(cmp.Or(in.User, in.passed.causer))
 	in.Origin, in.To, in.User, in.Contact, in.forked.phone = dialplan.FromRedirect, to, "", "", nil
 	in.Actor, in.Waiting.dialled, in.Waiting.asNew = rights.Actor{}, false, false
-	in.Caller = identity.Diverted(in.Caller, by, cmp.Or(reason, identity.Deflection))
+	in.Caller = identity.Diverted(in.Caller, store.ShownName(by), cmp.Or(reason, identity.Deflection))
 	in.passed.users = append(slices.Clone(in.passed.users), by)
 	return in
 }

@@ -29,9 +29,9 @@ func (s *Service) Send(ctx context.Context, phone Binding, r Request) error {
 		return signaling.ErrTransport
 	}
 	domain := cmp.Or(phone.Domain, phone.Flow.Local.String())
-	r.From.Host = cmp.Or(r.From.Host, domain)
+	r.From.User, r.From.Host = store.LocalName(r.From.User), cmp.Or(r.From.Host, domain)
 	d := signaling.DialRequest{
-		Target: phone.URI, Flow: &phone.Flow, Path: phone.Path, From: r.From, To: signaling.Party{User: phone.User, Host: domain},
+		Target: phone.URI, Flow: &phone.Flow, Path: phone.Path, From: r.From, To: phone.Party(domain),
 		CallID: r.CallID, Headers: r.Headers,
 	}
 	err := s.Endpoint.Send(ctx, r.Method, d, r.Body)

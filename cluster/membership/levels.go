@@ -28,6 +28,9 @@ const ForwardedCallerID Feature = "a caller ID for forwarded calls"
 // Protection keeps usage records and traces for the operator. An older node erases and prunes them regardless.
 const Protection Feature = "the protection period and legal holds"
 
+// SIPDomains are the customers' own. An older node challenges their users in its realm, and does not find them by their local names.
+const SIPDomains Feature = "SIP domains"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -39,6 +42,7 @@ const StandbySubscriptions Feature = "subscriptions at a standby site"
 var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
+	SIPDomains:        14,
 	Protection:        14,
 	PackedTraces:      14,
 

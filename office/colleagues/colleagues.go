@@ -71,7 +71,7 @@ type colleague struct {
 	Extension string `json:"extension,omitempty"`
 }
 
-func colleagueOf(u store.SIPUser) colleague { return colleague{u.Username, u.Name, u.Extension} }
+func colleagueOf(u store.SIPUser) colleague { return colleague{u.LocalName(), u.Name, u.Extension} }
 
 // Serve handles the OPTIONS of an authenticated user.
 func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIPUser, account store.Account) signaling.Response {

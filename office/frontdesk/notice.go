@@ -46,7 +46,7 @@ func (d *Desk) Notify(ctx context.Context, caller store.SIPUser, e events.Emerge
 		}
 		send("message", func() error { return c.Messages.Alert(ctx, customer, caller, to, text) })
 		if c.Email != nil && to.Email != "" {
-			subject := "Emergency call by " + caller.Username
+			subject := "Emergency call by " + caller.LocalName()
 			mail := mailbox.Email{Customer: customer, To: to.Email, Subject: subject, Text: text + "\n", Emergency: true}
 			send("e-mail", func() error { return c.Email(ctx, mail) })
 		}
@@ -55,7 +55,7 @@ func (d *Desk) Notify(ctx context.Context, caller store.SIPUser, e events.Emerge
 
 func textOf(caller store.SIPUser, e events.Emergency) string {
 	text := fmt.Sprintf("EMERGENCY: %s (%s) has dialled %s. Location: %s. Callback number: %s.",
-		cmp.Or(caller.Name, caller.Username), cmp.Or(caller.Extension, caller.Username), e.To, cmp.Or(e.Location, "unknown"),
+		cmp.Or(caller.Name, caller.LocalName()), cmp.Or(caller.Extension, caller.LocalName()), e.To, cmp.Or(e.Location, "unknown"),
 		cmp.Or(e.From, "none"))
 	if e.Refused {
 		text += " The call was NOT connected."

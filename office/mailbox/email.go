@@ -106,7 +106,7 @@ func (e *Emailer) send(ctx context.Context, boxes *Mailboxes, d delivery) error 
 		return err
 	}
 	text := fmt.Sprintf("%s has a new message of %v from %s, left at %s UTC. It is attached, and stays in the mailbox.\n",
-		m.To, m.Audio.Duration().Round(time.Second), m.From, m.At.UTC().Format(time.DateTime))
+		store.LocalName(m.To), m.Audio.Duration().Round(time.Second), m.From, m.At.UTC().Format(time.DateTime))
 	if m.Text != "" {
 		text += "\nAutomatic transcript:\n" + m.Text + "\n"
 	}

@@ -140,7 +140,7 @@ func (r *retriever) authorize() error {
 	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	stay := dialer.Participant(*room, c.Row.ID, room.GuestRole, c.Party.User, c.Row.To)
+	stay := dialer.Participant(*room, c.Row.ID, room.GuestRole, c.Party.LocalName(), c.Row.To)
 	stay.User = c.Charge.User()
 	permit, err := dialer.Gate.Authorize(ctx, gate.Request{
 		Target: dialplan.Target{Kind: dialplan.Service, Name: c.Row.To}, Label: room.Name, Hops: 1, TwoParty: true, Stay: stay,

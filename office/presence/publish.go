@@ -70,8 +70,8 @@ func (p *Publications) Serve(_ context.Context, r signaling.Request, user store.
 	switch target := r.User(); {
 	case !strings.EqualFold(strings.TrimSpace(event), Event):
 		return signaling.Response{Status: 489, Headers: []signaling.Header{{Name: "Allow-Events", Value: Event}}}
-	case target != user.Username && (target == "" || target != user.Extension):
-		return signaling.Response{Status: 403, Warning: "a user publishes only its own presence: use sip:" + user.Username + "@HOST"}
+	case target != user.LocalName() && (target == "" || target != user.Extension):
+		return signaling.Response{Status: 403, Warning: "a user publishes only its own presence: use sip:" + user.LocalName() + "@HOST"}
 	case !p.rate.Allow(user.Username, p.clock.Now()):
 		warning := fmt.Sprintf("too many requests: the limit is %d at once, and then one a second", publishBurst)
 		return signaling.Response{Status: 500, RetryAfter: publishBurst * publishInterval, Warning: warning}

@@ -54,7 +54,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	if c.Party.Customer == customer {
 		colleague = c.Party.User
 	}
-	v := Visit{Box: mailbox.Of(customer, user), User: user.Username, Extension: user.Extension}
+	v := Visit{Box: mailbox.Of(customer, user), User: user.Username, Extension: user.ShortNumber()}
 	v.Guesser = c.Party.Guesser.AtMailbox(string(customer), v.Owner, colleague)
 	switch {
 	case feature.Feature == store.FeatureLeaveMessage:
@@ -81,7 +81,7 @@ func (a *Application) callerOf(ctx context.Context, c *call.Call, colleague stri
 		return mailbox.Caller{}
 	}
 	if user, customer := a.Directory.User(ctx, colleague); customer == c.Target.CustomerID {
-		return mailbox.Caller{Number: user.Username, Name: user.Name, Extension: user.Extension}
+		return mailbox.Caller{Number: user.LocalName(), Name: user.Name, Extension: user.ShortNumber()}
 	}
 	return mailbox.Caller{Number: c.Row.From, Name: c.Party.Name}
 }

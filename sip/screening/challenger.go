@@ -45,6 +45,7 @@ func DefaultChallengerConfig(realm string) ChallengerConfig {
 // notice.
 type Challenger struct {
 	config ChallengerConfig
+	domain string // see In
 	key    *nonceKey
 	counts *counts
 	clock  clockwork.Clock
@@ -84,7 +85,7 @@ func (c *Challenger) Challenges(source netip.Addr, stale bool) []string {
 	}
 	values := make([]string, 0, len(c.config.Algorithms))
 	for _, name := range c.config.Algorithms {
-		values = append(values, `Digest realm="`+c.config.Realm+`", nonce="`+nonce+`", `+staleParam+"algorithm="+name+`, qop="auth"`)
+		values = append(values, `Digest realm="`+c.digestRealm()+`", nonce="`+nonce+`", `+staleParam+"algorithm="+name+`, qop="auth"`)
 	}
 	return values
 }
@@ -113,6 +114,8 @@ type Verdict struct {
 	// Username is the claimed name, for the guard and the trace. It is set if Accepted or Wrong, or if the password was right but the
 	// count reused. It is the caller's text, at most maxName bytes.
 	Username string
+	// OtherRealm is set with Missing if the credentials answer a challenge of ours for another realm.
+	OtherRealm bool
 }
 
 // Request holds the parts of a SIP request that Verify needs.
@@ -127,10 +130,11 @@ type Request struct {
 // unknown user get the same result for the same work. Wrong is returned only for a caller who has received a response at its source
 // address, so a forged address cannot lock its owner out.
 func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdict, error) {
-	given, outcome := parseCredentials(r.Authorization, c.config.Realm)
+	given, outcome := parseCredentials(r.Authorization, c.digestRealm())
 	if given == nil {
-		return Verdict{Outcome: outcome}, nil
+		return Verdict{Outcome: outcome, OtherRealm: outcome == Missing && c.hasOwnNonce(r)}, nil
 	}
+	given.Username = store.QualifiedName(given.Username, c.domain)
 	if !slices.Contains(c.config.Algorithms, given.algorithm.name) {
 		return Verdict{Outcome: Missing}, nil // the algorithm was not offered
 	}

@@ -24,14 +24,16 @@ type Tickets interface {
 }
 
 // TicketLogin returns the digest user name for a ticket.
-func TicketLogin(username, ticket string) string { return username + ticketMark + ticket }
+func TicketLogin(username, ticket string) string {
+	return store.LocalName(username) + ticketMark + ticket
+}
 
 // AcceptTickets must be called before the first request.
 func (c *Challenger) AcceptTickets(t Tickets) { c.tickets = t }
 
 // HasTicket reports whether Verify would check a ticket, and so may wait for the store.
 func (c *Challenger) HasTicket(authorization []string) bool {
-	given, _ := parseCredentials(authorization, c.config.Realm)
+	given, _ := parseCredentials(authorization, c.digestRealm())
 	return given != nil && given.ticket != ""
 }
 
@@ -42,7 +44,7 @@ func (c *Challenger) ticketHolder(ctx context.Context, method string, given *cre
 		return user, false, fmt.Errorf("digest: look up the user: %w", err)
 	}
 	proves := func(password string) bool {
-		return given.proves(given.algorithm.hash(TicketLogin(given.Username, given.ticket), c.config.Realm, password), method)
+		return given.proves(given.algorithm.hash(TicketLogin(given.Username, given.ticket), given.Realm, password), method)
 	}
 	if c.tickets == nil || !slices.ContainsFunc(c.tickets.Passwords(user, given.ticket), proves) || err != nil {
 		return user, false, nil

@@ -1,6 +1,9 @@
 package signaling
 
-import "net/netip"
+import (
+	"net/netip"
+	"net/url"
+)
 
 // Origin gives the source and the credentials of an out-of-dialog request.
 type Origin struct{ tx *serverTx }
@@ -30,3 +33,14 @@ func (o Origin) URI() string { return o.tx.uri }
 
 // Authorization returns the request's credentials.
 func (o Origin) Authorization() []string { return o.tx.all("authorization") }
+
+// Sender returns the unverified and unescaped user in From, or for a REGISTER in To. The hosts are that of the same address, that of the
+// Request-URI, and that of the other address.
+func (o Origin) Sender() (user string, hosts [3]string) {
+	own, other := &o.tx.from.uri, &o.tx.to.uri
+	if o.tx.method == "REGISTER" {
+		own, other = other, own
+	}
+	user, _ = url.PathUnescape(uriUser(own)) // a malformed name is empty
+	return user, [3]string{own.Host, o.tx.target.Host, other.Host}
+}

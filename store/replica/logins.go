@@ -28,6 +28,7 @@ type Logins struct {
 
 	mu          sync.RWMutex
 	users       map[string]packedUsers // by user name
+	domains     domainIndex            // of users
 	rules       []store.CallRule
 	recentUsers map[string]recent[packedUsers]
 	recentRules *recent[[]store.CallRule]
@@ -45,7 +46,7 @@ type recent[T any] struct {
 func newLogins(r *Replica) *Logins {
 	return &Logins{
 		replica: r, wake: make(chan struct{}, 1), budget: rate.NewLimiter(rate.Every(time.Second), catchUpBurst),
-		recentUsers: map[string]recent[packedUsers]{}, caughtUp: make(chan struct{}),
+		domains: domainIndex{}, recentUsers: map[string]recent[packedUsers]{}, caughtUp: make(chan struct{}),
 	}
 }
 
@@ -110,9 +111,11 @@ func (l *Logins) loadAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	domains := domainIndex{}
+	domains.add(users)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.users, l.rules = users, rules
+	l.users, l.domains, l.rules = users, domains, rules
 	l.dropRecent()
 	return nil
 }
@@ -127,8 +130,12 @@ func (l *Logins) loadChanges(ctx context.Context) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for name := range changes.Users {
+		if l.users[name] != "" {
+			l.domains.remove(name)
+		}
 		delete(l.users, name)
 	}
+	l.domains.add(users)
 	maps.Copy(l.users, users)
 	if changes.Rules {
 		l.rules = rules

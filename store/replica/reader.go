@@ -17,6 +17,7 @@ import (
 type Reads interface {
 	store.BrandReader
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
+	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
 	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)

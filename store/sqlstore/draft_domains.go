@@ -15,7 +15,6 @@ type domainDraft struct {
 	d                  *draft
 	byDomain           *index[store.Customer]
 	qualifiedByAccount *index[store.SIPUser]
-	accountsOf         *index[store.Account]
 }
 
 func newDomainDraft(d *draft) *domainDraft {
@@ -28,7 +27,6 @@ func newDomainDraft(d *draft) *domainDraft {
 			}
 			return keyOf(u.AccountID)
 		}),
-		accountsOf: d.accounts.index("customer_id", "", func(a store.Account) key { return keyOf(a.CustomerID) }),
 	}
 }
 
@@ -64,7 +62,7 @@ func (p *domainDraft) checkDomainEmpty(c store.Customer) error {
 	if c.Domain == "" {
 		return nil
 	}
-	for a := range p.accountsOf.rows(keyOf(c.ID)) {
+	for a := range p.d.accountsByCustomer.rows(keyOf(c.ID)) {
 		if u, found := firstOf(p.qualifiedByAccount.rows(keyOf(a.ID))); found {
 			return fmt.Errorf("%w: the passwords of SIP users such as %s are valid only in their domain; remove these users first",
 				store.ErrConflict, u.Username)

@@ -86,7 +86,8 @@ func (s *Store) SearchSIPUsers(ctx context.Context, search store.UserSearch) ([]
 	}
 	query := "SELECT " + userColumns + ` FROM sip_user WHERE account_id IN (SELECT id FROM account WHERE customer_id = $1) AND realm = $2
 		AND ($4 = '' OR COALESCE(NULLIF(id, ''), username) = $4)
-		AND LOWER(username || ' ' || name || ' ' || extension) LIKE LOWER($3) ESCAPE '!'
+		AND LOWER(REPLACE(username, '@' || (SELECT c.sip_domain FROM customer c WHERE c.id = $1), '') || ' ' || name || ' ' || extension)
+			LIKE LOWER($3) ESCAPE '!'
 		ORDER BY LOWER(COALESCE(NULLIF(name, ''), username)), username LIMIT ` + strconv.Itoa(limit)
 	return all(ctx, s, "search SIP users", scanUser, query, search.Customer, search.Realm, "%"+likeEscaper.Replace(search.Text)+"%", search.Key)
 }

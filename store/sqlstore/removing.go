@@ -182,7 +182,12 @@ func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name st
 }
 
 func (s *Store) DeleteCustomer(ctx context.Context, id store.CustomerID, at time.Time) error {
-	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", free[store.Customer])
+	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", func(q tx, c store.Customer) (err error) {
+		if c.Domain != "" {
+			_, err = q.ExecContext(ctx, "UPDATE customer SET sip_domain = '' WHERE id = $1", id)
+		}
+		return err
+	})
 }
 
 func (s *Store) RestoreCustomer(ctx context.Context, id store.CustomerID) (store.Customer, error) {

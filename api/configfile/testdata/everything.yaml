@@ -163,7 +163,6 @@ customers:
         email: alice@example.net
         mailbox-listeners: [bob]
       - {username: bob, account: acme-1, extension: "302"}
-      - {username: bob, realm: other.example, account: acme-2}
     applications:
       - {name: Greeter, account: acme-1, script: {file: scripts/acme-greeter.yaml}}
       - name: Remote
@@ -251,8 +250,11 @@ customers:
     branding: {name: Acme Voice, colour: "#445566", logo: {file: logos/acme.png}}
     retention: {trace-days: 8, history-days: 9, usage-record-days: 800, voice-mail-days: 10}
   - name: Fraud
+    domain: fraud.example.com
     blocked: true
     accounts:
       - {name: fraud, tariff: Retail}
+    users:
+      - {username: bob@fraud.example.com, account: fraud}
     people:
       - {email: alice@example.net, name: Namesake, role: customer}

@@ -76,9 +76,9 @@ func (f *forwarder) authorize(m *member.Member) error {
 	number := c.Target.Forwarding.Number()
 	dialled := number != "" && c.Target.ID == "" // by a SIP user
 	if dialled {
-		room.Name = c.Party.User + " to +" + number
+		room.Name = c.Party.LocalName() + " to +" + number
 		if len(number) <= store.MaxExtension {
-			room.Name = c.Party.User + " to " + number
+			room.Name = c.Party.LocalName() + " to " + number
 		}
 	}
 	if c.Party.Emergency == nil { // video is charged

@@ -67,7 +67,7 @@ func Present(caller store.CallerIdentity, to Audience, payer Payer) Presentation
 	p.Name, p.Number = caller.Name, cmp.Or(caller.Number, payer.Chosen, payer.Default)
 	switch {
 	case caller.User != "" && caller.Customer == payer.Customer:
-		p.Number = caller.User
+		p.Number = store.LocalName(caller.User)
 	case caller.Asserted && caller.Verstat != "":
 		p.Asserted, p.Verstat = p.Number, caller.Verstat
 	}

@@ -87,7 +87,7 @@ func (s *Service) Resolve(ctx context.Context, u store.SIPUser, customer store.C
 		target = unescaped
 	}
 	target = strings.TrimPrefix(target, s.codes.read(ctx, customer))
-	if target == "" || target == u.Username || target == u.Extension {
+	if target == "" || target == u.LocalName() || target == u.Extension {
 		return u.Key(), true
 	}
 	owner, found := s.config.Directory.Colleague(ctx, customer, target)

@@ -13,7 +13,7 @@ import (
 )
 
 // maxLookups bounds the parties of one message whose customers are looked up, because a stranger can name thousands.
-const maxLookups = 16
+const maxLookups = 32
 
 // parties returns the names and numbers in a message, with those in its body.
 func (m message) parties() (all []string) {
@@ -24,8 +24,11 @@ func (m message) parties() (all []string) {
 		}
 	}
 	add(string(siptext.Login(m.Text)))
-	for user := range siptext.URIs(m.Text) {
+	for user, host := range siptext.URIs(m.Text) {
 		add(partyOf(user))
+		if domain := store.FoldDomain(string(host)); store.ValidateDomain(domain) == nil {
+			add(store.QualifiedName(partyOf(user), domain))
+		}
 	}
 	return all
 }

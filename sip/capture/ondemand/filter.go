@@ -1,6 +1,7 @@
 package ondemand
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -115,18 +116,31 @@ func (f *Filter) matchesEnds(from, to netip.AddrPort, isOwn func(netip.Addr) boo
 }
 
 func (f *Filter) matchesText(start, headers []byte) bool {
-	return f.matchesURIs(start) || f.matchesURIs(headers) || f.User != "" && siptext.IsOneOf(siptext.Login(headers), f.User)
+	return f.matchesURIs(start) || f.matchesURIs(headers) || f.User != "" && f.matchesLogin(headers)
 }
 
 func (f *Filter) matchesURIs(text []byte) bool {
 	for user, host := range siptext.URIs(text) {
-		// A name in the wrong letter case matches, because that may be why a phone is refused.
-		if siptext.IsOneOf(host, f.Hosts...) || f.User != "" && (siptext.IsOneOf(user, f.User) || strings.EqualFold(partyOf(user), f.User)) ||
-			f.Number != "" && f.matchesNumber(partyOf(user)) {
+		if siptext.IsOneOf(host, f.Hosts...) || f.User != "" && f.matchesUser(user, host) || f.Number != "" && f.matchesNumber(partyOf(user)) {
 			return true
 		}
 	}
 	return false
+}
+
+// matchesUser accepts the wrong letter case, because that may be why a phone is refused.
+func (f *Filter) matchesUser(user, host []byte) bool {
+	name := f.User
+	if siptext.IsOneOf(host, store.DomainOf(name)) {
+		name = store.LocalName(name)
+	}
+	return siptext.IsOneOf(user, name) || strings.EqualFold(partyOf(user), name)
+}
+
+// matchesLogin finds a user whose From is anonymous, or a caller ID.
+func (f *Filter) matchesLogin(headers []byte) bool {
+	domain := store.DomainOf(f.User)
+	return siptext.IsOneOf(siptext.Login(headers), store.LocalName(f.User)) && (domain == "" || bytes.Contains(headers, []byte(`"`+domain+`"`)))
 }
 
 // matchesNumber accepts any prefix before a number, such as a feature code or a carrier's, but not a plus sign with another country.
