@@ -9,20 +9,20 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/emergency"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
-
-	"github.com/conclave-voice/conclave/callflow/concurrency"
-	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // senderOf returns whose share of the node a new call uses under overload: the customer of its login or its number, or else its trunk.
@@ -62,6 +62,9 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	if err != nil {
 		return c.StoreFailed("rule", err)
 	}
+	if user, found := e.PBXs.At(ctx, in); found {
+		return e.admitByAddress(ctx, c, in, user, rules)
+	}
 	action, rule := screening.Decide(rules, caller)
 	detail := "no rule matches"
 	if rule != nil {
@@ -71,7 +74,7 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	if !admits(action) {
 		barred, action = &call.Rejection{Status: 403, Step: "rule", Detail: detail}, store.RuleDigest
 		// The rules have let a registered phone in, and one for some numbers must not bar its emergency calls.
-		if !store.IsUrgent(ctx) || !e.Emergency.IsRegistered(in) || browser.IsPage(in) || browser.IsVisitor(in) {
+		if !store.IsUrgent(ctx) || !e.isRegistered(ctx, in) || browser.IsPage(in) || browser.IsVisitor(in) {
 			return barred
 		}
 	}
@@ -92,29 +95,47 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 			return rejection
 		}
 	}
-	c.Party.Trusted = action == store.RuleTrust || fromTrusted
+	c.Party.Trusted = (action == store.RuleTrust || fromTrusted) && !pbx.Calls(c)
 	if c.Party.Trusted {
 		e.identifyAsserted(c, in)
 	}
 	c.Party.Guesser = e.guesserOf(c, in, fromTrusted)
 	e.Registrar.Track(c, cmp.Or(c.Party.User, e.claimedUser(in.Origin)), in.Flow())
 
-	if isAsserted(action, fromTrusted, c.Party.User) {
+	return e.route(ctx, c, in, screened{action, fromTrusted, barred})
+}
+
+// isRegistered reports whether an INVITE has come by the flow of a phone or a PBX that its From names.
+func (e *Engine) isRegistered(ctx context.Context, in *signaling.Invite) bool {
+	return e.Emergency.IsRegistered(in) || e.PBXs.Registered(ctx, in) != ""
+}
+
+// screened is the verdict of the call rules on a caller.
+type screened struct {
+	action      store.RuleAction
+	fromTrusted bool
+	barred      *call.Rejection // unless it makes an emergency call
+}
+
+// route sets the number of a screened call.
+func (e *Engine) route(ctx context.Context, c *call.Call, in *signaling.Invite, s screened) (rejection *call.Rejection) {
+	var err error
+	if isAsserted(s.action, s.fromTrusted, c.Party.User) {
 		if rejection = (ims.Server{Peers: e.admission.IMSPeers, Directory: e.Directory}).Admit(ctx, c, in); rejection != nil {
 			return rejection
 		}
 	}
-	calledBack := isAsserted(action, fromTrusted, c.Party.User) && e.Emergency.AdmitCallback(ctx, c, in)
+	calledBack := isAsserted(s.action, s.fromTrusted, c.Party.User) && e.Emergency.AdmitCallback(ctx, c, in)
 	// A replica may be behind, so the database confirms a refusal.
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) {
 		if !calledBack {
-			rejection, err = e.resolve(ctx, c, in, fromTrusted)
+			rejection, err = e.resolve(ctx, c, in, s.fromTrusted)
 		}
 		return err != nil && outbound.StatusOf(err) != 503
 	})
 	switch status := outbound.StatusOf(err); {
-	case barred != nil && c.Party.Emergency == nil:
-		return barred
+	case s.barred != nil && c.Party.Emergency == nil:
+		return s.barred
 	case rejection != nil:
 		return rejection
 	case errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "":
@@ -124,10 +145,10 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	case err != nil:
 		return c.StoreFailed("number", err)
 	}
-	c.Party.Asserted = isAsserted(action, fromTrusted, c.Party.User)
+	c.Party.Asserted = isAsserted(s.action, s.fromTrusted, c.Party.User)
 	e.identifyRelayed(c, in)
 	c.Step("number", call.OK, string(c.Target.Application))
-	return nil
+	return e.PBXs.Admit(ctx, c)
 }
 
 func admits(action store.RuleAction) bool {
@@ -209,7 +230,9 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	case target.Kind == dialplan.Service && target.Handler.CustomerID != "":
 		c.Row.From, c.Row.To = c.Party.LocalName(), target.Label()
 	case target.Kind == dialplan.OwnNumber && r.Actor.User != nil && target.Handler.CustomerID != r.Customer:
-		c.Party.Outside = e.callerIDOf(ctx, r)
+		if !pbx.Calls(c) || c.Party.Outside == "" {
+			c.Party.Outside = e.callerIDOf(ctx, r)
+		}
 		c.ShowAsGuest(target.Handler.CustomerID)
 	}
 	c.Target = target.Handler
@@ -274,7 +297,7 @@ func (e *Engine) needsPassword(ctx context.Context, in *signaling.Invite, to dia
 		return true
 	}
 	_, _, err := e.resolveFrom(ctx, in, e.requestOf(ctx, e.claimedUser(in.Origin), to))
-	return !errors.Is(err, dialplan.ErrUnknown)
+	return !errors.Is(err, dialplan.ErrUnknown) || e.PBXs.Registered(ctx, in) != ""
 }
 
 // connect gives a SIP user's call to a colleague, a group, another customer or an outside number to the application that forwards

@@ -87,11 +87,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	case err != nil:
 		return c.StoreFailed("digest", err)
 	case d.accepted, d.ruling.Ignored && store.IsUrgent(ctx) && e.Emergency.PassesLockout(d.username, in) && d.user.Username != "":
-		c.Party.User, c.Party.Name, c.Party.Outside = d.username, cmp.Or(d.user.Name, c.Party.Name), d.user.Number
-		c.SetLogin(d.user)
-		if contacts := in.Header("Contact"); len(contacts) > 0 {
-			c.Party.Contact = strings.Clone(contacts[0]) // a substring would retain the whole message
-		}
+		e.signIn(ctx, c, in, d.user)
 		c.Step("digest", call.OK, d.username)
 		return nil
 	case d.malformed:
@@ -99,6 +95,18 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	}
 	d.ruling.Log(c.Log(), "passwords", "user", call.Readable(d.username), "source", r.Source)
 	return &call.Rejection{Status: 401, Step: "digest", Detail: d.detail, Headers: d.challenge, Challenge: !d.wrong}
+}
+
+// signIn makes a call that of a user who has proved its identity.
+func (e *Engine) signIn(ctx context.Context, c *call.Call, in *signaling.Invite, user store.SIPUser) {
+	c.Party.User, c.Party.Name, c.Party.Outside = user.Username, cmp.Or(user.Name, c.Party.Name), user.Number
+	c.SetLogin(user)
+	if contacts := in.Header("Contact"); len(contacts) > 0 {
+		c.Party.Contact = strings.Clone(contacts[0]) // a substring would retain the whole message
+	}
+	if user.PBX.Enabled {
+		e.PBXs.Identify(ctx, c, in, user)
+	}
 }
 
 // Login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.

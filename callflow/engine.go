@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/notifier/conferenceevent"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/peermedia"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -51,6 +52,7 @@ type Engine struct {
 	Registrar *registrar.Service
 	Emergency *emergency.Service
 	Limits    *concurrency.Counter
+	PBXs      *pbx.Service
 	Browsers  *browser.Service
 	Sockets   browser.Sockets
 	ChatFiles *chatfiles.Service
@@ -116,12 +118,15 @@ func New(c Config) *Engine {
 	e.Bridges = peermedia.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
+	e.PBXs = &pbx.Service{
+		Node: e.Node, Directory: e.Directory, Registrar: e.Registrar, Numbers: c.Trunks, Limits: e.Limits, Claimed: e.claimedUser,
+	}
 	e.hairpins = hairpin.New(c.Admission.Realm, e)
 	e.Dialer = outbound.New(e.Node, outbound.Config{
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,
 		EarlyMedia: earlymedia.Service{Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Links: c.Cluster.Links},
 		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Silent: c.Cluster.Silent, Inside: e.hairpins,
-		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
+		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video, PBXs: e.PBXs,
 	})
 	e.Emergency = emergency.New(e.Node, emergency.Config{Directory: e.Directory, Dialer: e.Dialer, Registrar: e.Registrar, Caller: e.claimedUser})
 	e.Register(emergency.Unavailable, emergency.Announcement{})

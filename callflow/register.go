@@ -141,6 +141,10 @@ func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.
 		warning := "the registered address must match the authenticated user: use sip:" + user.LocalName() + "@" + cmp.Or(user.Domain(), "HOST")
 		return nil, &signaling.Rejection{Status: 403, Warning: warning}
 	}
+	if r.Bulk() && !user.PBX.Enabled {
+		warning := "only a PBX registers all its numbers at once: turn this user's setting pbx on"
+		return nil, &signaling.Rejection{Status: 420, Headers: []signaling.Header{{Name: "Unsupported", Value: "gin"}}, Warning: warning}
+	}
 	return e.Registrar.Register(r, user, customer)
 }
 

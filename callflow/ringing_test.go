@@ -23,18 +23,18 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// pbx is a callee that rings until the test gives it a final response.
-type pbx struct {
+// sipHost is a callee that rings until the test gives it a final response.
+type sipHost struct {
 	uri      string
 	rang     chan bool
 	refusals chan signaling.Rejection
 	cancels  chan string // as received
 }
 
-func (p *pair) pbx() *pbx {
+func (p *pair) pbx() *sipHost {
 	p.Helper()
 	addr := loopback.Address(loopback.Ports(p, 1))
-	g := &pbx{uri: "sip:pbx@" + addr, rang: make(chan bool, 1), refusals: make(chan signaling.Rejection, 1), cancels: make(chan string, 64)}
+	g := &sipHost{uri: "sip:pbx@" + addr, rang: make(chan bool, 1), refusals: make(chan signaling.Rejection, 1), cancels: make(chan string, 64)}
 	e, err := signaling.Listen(signaling.Config{
 		Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}}, Logger: hclog.NewNullLogger(), Clock: clockwork.NewRealClock(),
 		Observe: func(sent bool, _ netip.AddrPort, raw []byte) {
@@ -48,7 +48,7 @@ func (p *pair) pbx() *pbx {
 	return g
 }
 
-func (g *pbx) ServeInvite(ctx context.Context, in *signaling.Invite) {
+func (g *sipHost) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	_ = in.Ringing()
 	g.rang <- true
 	select {

@@ -149,6 +149,8 @@ type SIPUser struct {
 	VoiceMail Switch `json:",omitzero"`
 	// Email is the address of the person whose phone this is, or empty.
 	Email string `json:",omitzero"`
+	// PBX makes the user the trunk of a PBX.
+	PBX PBX `json:",omitzero"`
 }
 
 // Key names the user's mailbox and other state within its customer.

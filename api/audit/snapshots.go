@@ -2,6 +2,7 @@ package audit
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/accounts"
@@ -78,6 +79,7 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 		p.Fields = map[string]string{"accountId": string(v.AccountID), "password": v.HA1MD5, "callsOut": fmt.Sprint(v.CallsOut),
 			"username": v.Username, "name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
 			"voiceMail": string(v.VoiceMail), "email": v.Email}
+		maps.Copy(p.Fields, rest.FieldsOf(sipusers.PBXView(v.PBX)))
 		return p
 	case store.Group:
 		return named("group", string(v.ID), v.Name, v.CustomerID, office.GroupView(v))

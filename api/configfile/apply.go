@@ -65,6 +65,7 @@ func (s *session) excerptFor(p plan) (e sqlstore.Excerpt, err error) {
 	}
 	for _, user := range p.entries[s.kinds.find(usersKey, inCustomer)] {
 		e.Users = append(e.Users, s.userKey(user.given))
+		e.PBXHosts = append(e.PBXHosts, pbxHosts(user.given)...)
 	}
 	e.Customers, err = s.findCustomers(each(customersKey, "name"))
 	return e, err

@@ -27,6 +27,7 @@ func userKind() *kind {
 		list: "list-sip-users", add: "put-sip-user", edit: "edit-sip-user", remove: "remove-sip-user", generated: "password",
 		traits: map[string]traits{
 			"account": payer, "password": {matches: hasPassword}, "name": named,
+			"pbx-address": {tidy: tidyPBXAddress}, "pbx-second-address": {tidy: tidyPBXAddress},
 			"realm": {tidy: func(s *session, _ values, text string) string {
 				if text == s.config.Realm {
 					return ""
@@ -52,6 +53,24 @@ func userKind() *kind {
 			}
 		},
 	})
+}
+
+// tidyPBXAddress leaves a malformed address for the API to refuse.
+func tidyPBXAddress(_ *session, _ values, text string) string {
+	if a, err := store.ParsePBXAddress(text); err == nil {
+		return a.String()
+	}
+	return text
+}
+
+// pbxHosts returns those of a user's well-formed addresses.
+func pbxHosts(user values) (hosts []string) {
+	for _, key := range []string{"pbx-address", "pbx-second-address"} {
+		if a, _ := store.ParsePBXAddress(user.text(key)); a.Host != "" {
+			hosts = append(hosts, a.Host)
+		}
+	}
+	return hosts
 }
 
 // userKey returns a user that has only its address.

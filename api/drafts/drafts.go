@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/conferences"
 	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -26,6 +27,8 @@ type Draft struct {
 
 type editSettings struct {
 	Place            store.Place
+	Cluster          backend.Cluster
+	Network          pbx.Network
 	Country          telephone.Country
 	Realm            string
 	PhoneServer      string
@@ -46,7 +49,7 @@ type Drafter struct {
 
 func New(s *rest.Server) Drafter {
 	settings := editSettings{
-		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer,
+		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer, Cluster: s.Cluster, Network: s.Store,
 		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now,
 	}
 	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState,

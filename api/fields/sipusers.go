@@ -31,6 +31,23 @@ var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserReq
 		Flag: "voice-mail", Usage: "whether unanswered calls go to the mailbox: on, off, or default for the customer's"},
 	{Path: "email", Kind: Text, Column: "e-mail", Flag: "email", Usage: "e-mail `ADDRESS` of the person who uses the phone",
 		Control: Control{Label: "E-mail address", Hint: "Gets the voice messages, if it is that of one of the customer’s people."}},
+	{Path: "pbx", Kind: Bool, Flag: "pbx", Usage: "make it the trunk of a PBX, which gets the dialled number and presents its own numbers",
+		Control: Control{Section: "pbx", Label: "This user is a PBX",
+			Hint: "It gets the dialled number, and may present any number that leads to it."}},
+	{Path: "pbxAddress", Kind: Text,
+		Flag: "pbx-address", Usage: "`ADDRESS` of a PBX that does not register: IP[:PORT][;transport=tcp or tls]",
+		Control: Control{Section: "pbx", Label: "Address of the PBX", OperatorOnly: true,
+			Hint: "Such as 192.0.2.7 or 192.0.2.7:5080;transport=tcp. Empty: it registers."}},
+	{Path: "pbxSecondAddress", Kind: Text, Flag: "pbx-second-address", Usage: "`ADDRESS` that is called when the PBX fails or is silent",
+		Control: Control{Section: "pbx", Label: "Second address", OperatorOnly: true, Hint: "Called when the PBX fails or is silent."}},
+	{Path: "pbxTrustUdp", Kind: Bool,
+		Flag: "pbx-trust-udp", Usage: "ask the PBX's addresses for no password over UDP either; only where nobody can forge them",
+		Control: Control{Section: "pbx", Label: "Trust these addresses over UDP", OperatorOnly: true,
+			Hint: "Its calls then need no password. Only for a network in which nobody can forge them."}},
+	{Path: "pbxChannels", Kind: Int, Flag: "pbx-channels", Usage: "limit of the PBX's concurrent calls, in and out together; 0: none",
+		Control: Control{Section: "pbx", Label: "Channels", OperatorOnly: true, Hint: "Concurrent calls, in and out together. Empty: no limit."}},
+	{Path: "pbxFallback", Kind: Phone, Flag: "pbx-fallback", Usage: "`NUMBER` that is called while the PBX is unreachable",
+		Control: Control{Section: "pbx", Label: "Fallback number", Hint: "Called while the PBX is unreachable. The account pays."}},
 }}
 
 // CallForwarding is the table of a SIP user's call forwarding. The portal has the sections "destinations" and "settings".

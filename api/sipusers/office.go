@@ -18,6 +18,9 @@ import (
 // extension is free.
 func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPUserOffice) (err error) {
 	old := *u
+	if err := setPBX(ctx, d, &u.PBX, b.PBXEdit); err != nil {
+		return err
+	}
 	if b.Extension != nil {
 		u.Extension = strings.TrimSpace(*b.Extension)
 	}

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -43,6 +44,8 @@ func kindOf(leg store.TracedLeg) string {
 	switch {
 	case strings.EqualFold(leg.Transport, signaling.Internal):
 		return v1.LegInternal
+	case has(pbx.Step):
+		return v1.LegPBX
 	case leg.FromCarrier || has("carrier", "ims") || isToNumber(leg.Call) && !isUsers:
 		return v1.LegCarrier
 	case isUsers || has("digest", "telephone"):
@@ -74,6 +77,8 @@ func partyOf(v v1.CallLeg) string {
 	switch source, err := netip.ParseAddrPort(v.Source); {
 	case v.Kind == v1.LegPhone:
 		return "the phone of " + remote
+	case v.Kind == v1.LegPBX:
+		return "the PBX " + remote
 	case v.Kind != v1.LegCarrier:
 		return party
 	case v.Carrier != "":

@@ -15,7 +15,7 @@ import (
 // The details of these trace steps are for operators alone.
 var (
 	// originSteps are the trace steps that reveal the caller's identity or address.
-	originSteps = []string{"invite", "rule", "caller", "digest", "ims", "comeback", "replaces", "bye"}
+	originSteps = []string{"invite", "rule", "caller", "digest", "pbx", "ims", "comeback", "replaces", "bye"}
 	// routeSteps name the operator's carriers and their addresses.
 	routeSteps = []string{"reroute", "ims", "invite", "rule", "replaces", "bye"}
 )

@@ -111,6 +111,7 @@ type SIPUser struct {
 	Email       string          `json:"email,omitempty" doc:"Address of the person who uses the phone"`
 	Forwarding  *CallForwarding `json:"forwarding,omitempty" doc:"In lists and in GET. Absent if nothing is set"`
 	Phones      []Phone         `json:"phones,omitempty" doc:"Registered phones at all reachable sites"`
+	PBX
 }
 
 // Phone is a registered phone.

@@ -48,6 +48,7 @@ type SIPUserOffice struct {
 	PickupGroup *string `json:"pickupGroup,omitempty" maxLength:"64" doc:"Users with the same value pick up one another's calls by the group code"`
 	VoiceMail   *string `json:"voiceMail,omitempty" enum:",default,on,off" doc:"Unanswered calls go to the mailbox. default or empty: as the customer's"`
 	Email       *string `json:"email,omitempty" maxLength:"320" doc:"Address of the person who uses the phone; empty removes it"`
+	PBXEdit
 }
 
 // CallForwarding is a SIP user's forwarding and do not disturb. An empty destination means that its forwarding is off.

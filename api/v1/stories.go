@@ -12,7 +12,7 @@ type CallStory struct {
 // CallLeg is one leg of a CallStory.
 type CallLeg struct {
 	Call
-	Kind    string       `json:"kind" enum:"phone,carrier,browser,host,internal" doc:"Of its peer. An internal leg connects two of our own numbers or services"`
+	Kind    string       `json:"kind" enum:"phone,pbx,carrier,browser,host,internal" doc:"Of its peer. An internal leg connects two of our own numbers or services"`
 	Party   string       `json:"party" doc:"Its remote party in words" example:"the phone of alice"`
 	Carrier string       `json:"carrier,omitempty" doc:"That was called last. Shown to operators only"`
 	Dialogs []CallDialog `json:"dialogs,omitempty" doc:"Each attempt of an outbound leg"`
@@ -24,6 +24,7 @@ type CallLeg struct {
 // Values of CallLeg.Kind.
 const (
 	LegPhone    = "phone"
+	LegPBX      = "pbx"
 	LegCarrier  = "carrier"
 	LegBrowser  = "browser"
 	LegHost     = "host"

@@ -2,6 +2,7 @@ package directory
 
 import (
 	"context"
+	"net/netip"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -12,6 +13,7 @@ type Logins interface {
 	User(realm, name string) (store.SIPUser, store.CustomerID)
 	DomainOwner(domain string) store.CustomerID
 	Rules() []store.CallRule
+	PBXsAt(host netip.Addr) []string
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
 	Outdated(name string) bool
 	CatchUp(ctx context.Context)
@@ -27,6 +29,22 @@ func (d Directory) LacksLogin(name string) bool {
 	}
 	_, customer := d.Logins.User(d.Realm, name)
 	return customer == ""
+}
+
+// PBXsAt returns from memory the names of the users that have had a PBX address at a host lately.
+func (d Directory) PBXsAt(host netip.Addr) []string {
+	if d.Logins == nil {
+		return nil
+	}
+	return d.Logins.PBXsAt(host)
+}
+
+// CurrentUser is User from Logins, unless that is known to lack a change to the user.
+func (d Directory) CurrentUser(ctx context.Context, name string) (store.SIPUser, store.CustomerID) {
+	if d.HasLogins() && !d.Logins.Outdated(name) {
+		ctx = Local(ctx)
+	}
+	return d.User(ctx, name)
 }
 
 type localKey struct{}

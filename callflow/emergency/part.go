@@ -44,7 +44,11 @@ func (s *Service) attach(c *call.Call) *part {
 
 // takeShares counts the call until its end. It returns false if the user has no room for it.
 func (p *part) takeShares(customer store.CustomerID, user store.SIPUser, callback bool) bool {
-	release, err := p.service.users.Take(share{user.Username, callback}, 1)
+	pool := p.service.users
+	if user.PBX.Enabled {
+		pool = p.service.pbxs
+	}
+	release, err := pool.Take(share{user.Username, callback}, 1)
 	if err != nil {
 		return false
 	}

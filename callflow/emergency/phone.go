@@ -3,7 +3,9 @@ package emergency
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/url"
+	"slices"
 
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -57,6 +59,17 @@ func (p *Phone) locate() {
 	}
 }
 
+// locateByNumber prefers the location that has a callback number, because one PBX may serve several buildings. The route has been chosen
+// by then, so the country stays.
+func (p *Phone) locateByNumber(number string) {
+	all := p.service.config.Directory.Settings(p.ctx, p.customer).Emergency.Locations
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if l := all[name]; p.location.Number != number && l.Number == number && l.Address.Country == p.region {
+			p.name, p.location = name, l
+		}
+	}
+}
+
 // describe returns the phone's location for people, or "".
 func (p *Phone) describe() string {
 	if p.name == "" {
@@ -66,9 +79,14 @@ func (p *Phone) describe() string {
 }
 
 // emergency returns what the emergency service is told. The phone's own location replaces the office's, if it is precise.
-func (p *Phone) emergency() *store.Emergency {
+// number is the one that a PBX presents, or empty.
+func (p *Phone) emergency(number string) *store.Emergency {
 	p.locate()
-	number := p.service.config.Dialer.CallbackNumber(p.ctx, p.customer, p.user, p.location)
+	if number == "" {
+		number = p.service.config.Dialer.CallbackNumber(p.ctx, p.customer, p.user, p.location)
+	} else {
+		p.locateByNumber(number)
+	}
 	e, own := &store.Emergency{Region: p.region, Number: number, CarrierIDs: p.location.CarrierIDs}, p.invite.Location()
 	if isLocationURI(own.URI) {
 		e.LocationURI = own.URI

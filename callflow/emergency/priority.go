@@ -15,6 +15,8 @@ import (
 const (
 	// maxOfUser bounds what a stolen password can do to an emergency service from one node.
 	maxOfUser = 10
+	// maxOfPBX is the same for a PBX, which has a whole building behind it.
+	maxOfPBX = 100
 	// Beyond maxOfCustomer at a node, a customer's calls meet the node's limits like any others.
 	maxOfCustomer = 100
 	// The rate at which the INVITEs of a registered phone, or of any other address, go first.

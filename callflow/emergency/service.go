@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -55,7 +56,7 @@ type Service struct {
 	node            *call.Node
 	config          Config
 	early, lockouts *quota.RateLimiter[string]
-	users           *quota.Pool[share]
+	users, pbxs     *quota.Pool[share]
 	customers       *quota.Pool[share]
 }
 
@@ -65,6 +66,7 @@ func New(node *call.Node, c Config) *Service {
 		node: node, config: c,
 		early: quota.NewRateLimiter[string](earlyInterval, earlyBurst), lockouts: quota.NewRateLimiter[string](lockoutInterval, lockoutBurst),
 		users: quota.NewPool[share](math.MaxInt, maxOfUser), customers: quota.NewPool[share](math.MaxInt, maxOfCustomer),
+		pbxs: quota.NewPool[share](math.MaxInt, maxOfPBX),
 	}
 }
 
@@ -80,7 +82,7 @@ func (p *Phone) Admit(c *call.Call, number string, routed bool) {
 		c.Step(step, call.Refused, "the user has too many emergency calls at once")
 		return
 	}
-	e := p.emergency()
+	e := p.emergency(pbx.Presented(c))
 	part.invite, part.notice = p.invite, &notice{service: s, caller: user, event: events.Emergency{
 		CallID: c.Row.ID, CustomerID: p.customer, AccountID: user.AccountID, Username: user.Username, To: number, Location: p.describe(),
 		Refused: !routed,
@@ -121,7 +123,8 @@ func (s *Service) AdmitCallback(ctx context.Context, c *call.Call, in *signaling
 		return false
 	}
 	// Without a phone, the number's usual target is the better chance.
-	if len(s.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username]) == 0 || !s.attach(c).takeShares(customer, user, true) {
+	reachable := len(user.PBX.Addresses()) > 0 || len(s.config.Registrar.Phones(ctx, []store.SIPUser{user})[user.Username]) > 0
+	if !reachable || !s.attach(c).takeShares(customer, user, true) {
 		return false
 	}
 	c.Party.Emergency, c.Party.Outside = &store.Emergency{Callback: true}, number

@@ -13,7 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
-	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -37,9 +36,10 @@ type attempt struct {
 	alerting        alerting
 	status, reports int // the last provisional response that was passed on, and their number
 	delivered       bool
-	mobile          *confirmation   // nil unless a user's mobile is called
-	carrier         store.CarrierID // that has answered; empty after a failover
-	free            func()          // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
+	mobile          *confirmation    // nil unless a user's mobile is called
+	pbx             *store.OwnedUser // nil unless a PBX is called
+	carrier         store.CarrierID  // that has answered; empty after a failover
+	free            func()           // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
 // newAttempt returns a call that has the permit's stay, and is in the node's table.
@@ -60,10 +60,13 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		return nil, err
 	}
 	if in.forked.phone != nil {
-		ctx, cancel := d.node.StoreContext(directory.Local(context.Background()))
+		ctx, cancel := d.node.StoreContext(in.shown.Emergency.Context())
 		defer cancel()
-		if user, customer := d.config.Directory.User(ctx, in.Contact); customer != "" {
+		if user, customer := d.config.Directory.CurrentUser(ctx, in.Contact); customer != "" {
 			c.SetLogin(user)
+			if user.PBX.Enabled {
+				a.pbx = &store.OwnedUser{SIPUser: user, CustomerID: customer}
+			}
 		}
 	}
 	c.Failover.NoGrace = in.Waiting.answered || in.Waiting.transferee // the next focus calls a transfer's target again

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -55,6 +56,7 @@ type Applications interface {
 type Config struct {
 	Directory    directory.Directory
 	Registrar    *registrar.Service
+	PBXs         *pbx.Service
 	Trunks       Trunks
 	Carriers     *trunk.CarrierHealth
 	EarlyMedia   earlymedia.Service

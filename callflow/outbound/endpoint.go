@@ -84,6 +84,9 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		}
 		defer release()
 	}
+	if a.pbx != nil {
+		return a.ringPBX(ctx)
+	}
 	if a.dialer.config.Registrar.IsStale(*phone) {
 		c.Row.Cause = store.CauseError
 		c.Step("telephone", string(trunk.Failed), "the app sleeps")
@@ -104,12 +107,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	if !phone.Flow.WebSocket() {
 		a.dialer.config.Video.Offer(c, a.in.Room.Forward.VideoCodecs)
 	}
-	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
-	if errors.Is(err, signaling.ErrTransport) && registrar.MayReconnect(ctx, r) {
-		r.Flow = nil
-		err = a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
-	}
-	if err != nil {
+	if err := a.dialContact(ctx, r, phone.Flow); err != nil {
 		outcome, status, reason := trunk.OutcomeOf(err)
 		c.Row.SIPStatus, c.Row.Cause = status, CauseOf(outcome)
 		c.Step("telephone", string(outcome), phone.Flow.Remote.String()+": "+reason)
@@ -117,11 +115,27 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
+	return a.phoneAnswered(ctx, phone.Flow)
+}
+
+// dialContact calls a phone or a PBX, by a new connection if that of its registration has closed.
+func (a *attempt) dialContact(ctx context.Context, r signaling.DialRequest, flow signaling.Flow) error {
+	err := a.offerProfiles(ctx, r, phoneProfiles(flow))
+	if errors.Is(err, signaling.ErrTransport) && r.Flow != nil && registrar.MayReconnect(ctx, r) {
+		r.Flow = nil
+		err = a.offerProfiles(ctx, r, phoneProfiles(flow))
+	}
+	return err
+}
+
+// phoneAnswered reports whether an answer is the first of its fork.
+func (a *attempt) phoneAnswered(ctx context.Context, flow signaling.Flow) bool {
+	c := a.call
 	c.ShowLifted()
 	if !a.winsFork() {
 		return false
 	}
-	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)
+	a.dialer.config.Registrar.Track(c, a.in.forked.phone.User, flow)
 	a.endpointAnswered(ctx)
 	return true
 }

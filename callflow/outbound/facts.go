@@ -122,7 +122,7 @@ func (f officeFacts) LastDialled(u store.SIPUser) string {
 // NoteDialled remembers the target of a phone's call for redial, unless it is a feature.
 func (d *Dialer) NoteDialled(r dialplan.Request, t dialplan.Target) {
 	to := t.Dialable(r.To.String())
-	if d.SpeedDials == nil || r.Actor.User == nil || t.IsFeature() || len(to) > store.MaxDestination {
+	if d.SpeedDials == nil || r.Actor.User == nil || r.Actor.User.PBX.Enabled || t.IsFeature() || len(to) > store.MaxDestination {
 		return
 	}
 	if err := d.SpeedDials.SetLast(r.Customer, *r.Actor.User, to, d.node.Clock.Now()); err != nil {

@@ -185,7 +185,7 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 		return
 	}
 	if in.shown.Emergency.IsCallback() { // also while the account is blocked
-		d.fork(permit, in, d.branchesTo(d.config.Registrar.Phones(store.Urgent(ctx), []store.SIPUser{user})[user.Username]))
+		d.fork(permit, in, d.branchesTo(contactsOf(store.Urgent(ctx), &d.config, user)[user.Username]))
 		return
 	}
 	if in.shown.IMS != nil {
@@ -201,15 +201,15 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 
 // phonesOf leaves out the phones of accounts whose block would end the call.
 func phonesOf(ctx context.Context, c *Config, users ...store.SIPUser) map[string][]registrar.Binding {
-	return c.Registrar.Phones(ctx, slices.DeleteFunc(slices.Clone(users), func(u store.SIPUser) bool {
+	return contactsOf(ctx, c, slices.DeleteFunc(slices.Clone(users), func(u store.SIPUser) bool {
 		account, _ := c.Directory.Account(ctx, store.Scope{}, u.AccountID) // without it, the phone rings
 		return account.Blocked && account.EndsCalls
-	}))
+	})...)
 }
 
 func (d *Dialer) branchesTo(phones []registrar.Binding) (branches []branch) {
 	for _, phone := range phones {
-		branches = append(branches, branch{phone: &phone, node: d.config.Registrar.NodeOf(phone)})
+		branches = append(branches, branch{phone: &phone, node: d.nodeOf(phone)})
 	}
 	return branches
 }
@@ -228,7 +228,7 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
 	}
 	if !redirected && !result.followDeflection(d) && (result.answered || !called.divert(result.ending, silence == dialplan.ForwardNoAnswer)) {
-		in.notifyOutcome(result.ending)
+		in.notifyOutcome(called.reported(result.ending))
 	}
 }
 

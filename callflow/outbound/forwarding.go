@@ -53,6 +53,9 @@ func (c callee) destination(when dialplan.ForwardCondition) string {
 	if !c.mayDivert() {
 		return ""
 	}
+	if number := c.user.PBX.Fallback; number != "" && when == dialplan.ForwardUnregistered {
+		return "+" + number
+	}
 	return c.settings().Destination(c.in.Room.CustomerID, c.user, when)
 }
 
@@ -97,7 +100,7 @@ func (c callee) ringTime(ctx context.Context, silence dialplan.ForwardCondition)
 	if !forwards && !(c.mayDivert() && c.callerWaits()) {
 		return 0
 	}
-	if office := c.office(ctx); forwards || c.user.VoiceMail.Or(office.VoiceMail) {
+	if office := c.office(ctx); forwards || c.user.UsesMailbox(office) {
 		return cmp.Or(office.RingTime, store.DefaultRingTime)
 	}
 	return 0
@@ -105,6 +108,9 @@ func (c callee) ringTime(ctx context.Context, silence dialplan.ForwardCondition)
 
 // divert sends a call that no phone has answered to the user's forwarding or mailbox. If it reports true, the new call reports the outcome.
 func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
+	if c.user.PBX.Enabled && e.Cause == store.CauseNoNumber { // it was reached, and has no such extension
+		return false
+	}
 	when, applies := conditionOf(e.Cause, registered)
 	if !applies || !c.mayDivert() || pacing.IsClosed(c.in.Over) {
 		return false
@@ -114,7 +120,7 @@ func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
 	if _, forwarded := c.forward(ctx, when); forwarded {
 		return true
 	}
-	if !c.callerWaits() || !c.user.VoiceMail.Or(c.office(ctx).VoiceMail) {
+	if !c.callerWaits() || !c.user.UsesMailbox(c.office(ctx)) {
 		return false
 	}
 	_, err := c.dialer.Invite(ctx, c.next(dialplan.Feature(store.FeatureLeaveMessage, c.user.LocalName()), when))
@@ -196,7 +202,7 @@ func (c callee) explain(ctx context.Context) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%s: forwarded to %s", when, to))
 		}
 	}
-	if c.user.VoiceMail.Or(c.office(ctx).VoiceMail) {
+	if c.user.UsesMailbox(c.office(ctx)) {
 		notes = append(notes, "a call that is neither answered nor forwarded goes to the mailbox")
 	}
 	return notes

@@ -134,6 +134,9 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
+	if audience != identity.Carrier && in.Caller.Customer == payer.Customer {
+		d.showPBXNumber(ctx, in)
+	}
 	in.shown.IMS, in.shown.Emergency = session, in.emergencyTo(target)
 	in.Waiting.intercom = target.Grant.Intercom
 	if in.Waiting.intercom {

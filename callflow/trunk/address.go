@@ -81,3 +81,30 @@ func samePeer(a, b netip.AddrPort) bool {
 	host := a.Addr().Unmap()
 	return host == b.Addr().Unmap() && (!host.IsLoopback() || a.Port() == b.Port())
 }
+
+// HasAddress reports whether a carrier or its proxy is configured with a peer's IP address.
+func HasAddress(c store.Carrier, peer netip.AddrPort) bool {
+	return slices.ContainsFunc([]string{c.Address, c.SIP.Proxy}, func(address string) bool {
+		at, err := netip.ParseAddrPort(address)
+		if err != nil {
+			host, _ := netip.ParseAddr(strings.Trim(hostOf(address), "[]")) // a name matches no peer
+			at = netip.AddrPortFrom(host, peer.Port())
+		}
+		return samePeer(at, peer)
+	})
+}
+
+// IsAt reports from memory whether the name or the address of some carrier leads to a peer. d may be nil.
+func (d *CarrierHealth) IsAt(peer netip.AddrPort) bool {
+	if d == nil {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, h := range d.hosts {
+		if slices.ContainsFunc(h.found, func(a netip.AddrPort) bool { return samePeer(a, peer) }) {
+			return true
+		}
+	}
+	return false
+}

@@ -31,6 +31,9 @@ const Protection Feature = "the protection period and legal holds"
 // SIPDomains are the customers' own. An older node challenges their users in its realm, and does not find them by their local names.
 const SIPDomains Feature = "SIP domains"
 
+// PBXTrunks are SIP users with the settings of a PBX. An older node takes them for phones.
+const PBXTrunks Feature = "PBX trunks"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -43,6 +46,7 @@ var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
 	SIPDomains:        14,
+	PBXTrunks:         14,
 	Protection:        14,
 	PackedTraces:      14,
 

@@ -168,6 +168,8 @@ type party struct {
 	line  *caller.Line
 	// headers are added to its INVITEs.
 	headers []string
+	// from replaces its name in From, unless it is empty.
+	from string
 }
 
 // outsider returns a subscriber of a new carrier, which takes the calls to the numbers that differ in the last digit.
@@ -184,6 +186,7 @@ func (p *party) carrier() string { return "Telco" + p.name[6:10] }
 func (p *party) try(number string) (*caller.Call, error) {
 	a := p.line.Account()
 	d := caller.Dial{To: p.sip, Number: number, From: a.User, Tone: a.Tone, User: a.User, Password: a.Password, Headers: p.headers}
+	d.From = cmp.Or(p.from, d.From)
 	return p.phone.Call(p.ctx, d)
 }
 

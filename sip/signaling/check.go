@@ -28,7 +28,7 @@ var (
 
 	handled = strings.Split(allowAllHeader.Value, ", ")
 	// ofRegistrars are the extensions that a REGISTER may demand.
-	ofRegistrars = []string{"path", "outbound"}
+	ofRegistrars = []string{"path", "outbound", "gin"}
 )
 
 // request is a message that has passed the checks.

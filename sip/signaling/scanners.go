@@ -35,7 +35,8 @@ func (e *Endpoint) shuns(r *request) bool {
 	}
 	shunned := scanner.MatchString(r.get("user-agent"))
 	e.limiter.recordOf(from, now, func(rec *record) { shunned = shunned || now.Before(rec.shunned) })
-	return shunned
+	handler, acquainted := e.handler.(Acquainted)
+	return shunned && !(acquainted && handler.Knows(from))
 }
 
 // noteResponse records the response to an untrusted source.

@@ -29,6 +29,7 @@ type Logins struct {
 	mu          sync.RWMutex
 	users       map[string]packedUsers // by user name
 	domains     domainIndex            // of users
+	pbxHosts    pbxHosts               // of users
 	rules       []store.CallRule
 	recentUsers map[string]recent[packedUsers]
 	recentRules *recent[[]store.CallRule]
@@ -46,7 +47,7 @@ type recent[T any] struct {
 func newLogins(r *Replica) *Logins {
 	return &Logins{
 		replica: r, wake: make(chan struct{}, 1), budget: rate.NewLimiter(rate.Every(time.Second), catchUpBurst),
-		domains: domainIndex{}, recentUsers: map[string]recent[packedUsers]{}, caughtUp: make(chan struct{}),
+		domains: domainIndex{}, recentUsers: map[string]recent[packedUsers]{}, caughtUp: make(chan struct{}), pbxHosts: pbxHosts{},
 	}
 }
 
@@ -97,12 +98,16 @@ func (l *Logins) Outdated(name string) bool {
 // loadAll replaces the base. Like loadChanges it runs on the goroutine that refreshes the replica, which alone writes the base.
 func (l *Logins) loadAll(ctx context.Context) error {
 	users := make(map[string]packedUsers, len(l.users))
+	hosts := pbxHosts{}
 	err := sqlstore.Logins{Store: l.replica.copy}.All(ctx, func(u store.SIPUser, customer store.CustomerID) {
 		p := users[u.Username] + pack(u, customer)
 		if old := l.users[u.Username]; old == p {
 			p = old // bindings share its memory
 		}
 		users[p.name()] = p
+		if u.PBX.Enabled {
+			hosts.add(p)
+		}
 	})
 	if err != nil {
 		return err
@@ -115,7 +120,7 @@ func (l *Logins) loadAll(ctx context.Context) error {
 	domains.add(users)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.users, l.domains, l.rules = users, domains, rules
+	l.users, l.domains, l.pbxHosts, l.rules = users, domains, hosts, rules
 	l.dropRecent()
 	return nil
 }
@@ -133,6 +138,8 @@ func (l *Logins) loadChanges(ctx context.Context) error {
 		if l.users[name] != "" {
 			l.domains.remove(name)
 		}
+		l.pbxHosts.remove(l.users[name])
+		l.pbxHosts.add(users[name])
 		delete(l.users, name)
 	}
 	l.domains.add(users)

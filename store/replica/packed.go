@@ -12,16 +12,16 @@ import (
 type packedUsers string
 
 // packedFields lists the strings of a user in their order.
-func packedFields(u *store.SIPUser, customer *store.CustomerID, callsOut *string) [15]*string {
+func packedFields(u *store.SIPUser, customer *store.CustomerID, callsOut, pbx *string) [16]*string {
 	return [...]*string{
 		&u.Username, &u.Realm, (*string)(&u.AccountID), &u.HA1MD5, &u.HA1SHA256, callsOut, &u.Name, &u.Number, (*string)(&u.ID),
-		&u.Extension, (*string)(&u.ExtensionOwner), &u.PickupGroup, (*string)(&u.VoiceMail), &u.Email, (*string)(customer),
+		&u.Extension, (*string)(&u.ExtensionOwner), &u.PickupGroup, (*string)(&u.VoiceMail), &u.Email, (*string)(customer), pbx,
 	}
 }
 
 func pack(u store.SIPUser, customer store.CustomerID) packedUsers {
-	b, callsOut := make([]byte, 0, 512), strconv.FormatBool(u.CallsOut)
-	for _, field := range packedFields(&u, &customer, &callsOut) {
+	b, callsOut, pbx := make([]byte, 0, 512), strconv.FormatBool(u.CallsOut), packPBX(u.PBX)
+	for _, field := range packedFields(&u, &customer, &callsOut, &pbx) {
 		b = append(binary.AppendUvarint(b, uint64(len(*field))), *field...)
 	}
 	return packedUsers(b)
@@ -38,15 +38,21 @@ func (p packedUsers) name() string {
 	return name
 }
 
-// find returns zero values if the realm has no such user. It does not allocate.
+// next splits off the first user. It allocates only for a PBX.
+func (p packedUsers) next() (u store.SIPUser, customer store.CustomerID, rest packedUsers) {
+	var callsOut, pbx string
+	for _, field := range packedFields(&u, &customer, &callsOut, &pbx) {
+		*field, p = p.cut()
+	}
+	u.CallsOut, u.PBX = callsOut == "true", unpackPBX(pbx)
+	return u, customer, p
+}
+
+// find returns zero values if the realm has no such user.
 func (p packedUsers) find(realm string) (u store.SIPUser, customer store.CustomerID) {
 	for p != "" {
-		var callsOut string
-		for _, field := range packedFields(&u, &customer, &callsOut) {
-			*field, p = p.cut()
-		}
+		u, customer, p = p.next()
 		if u.Realm == realm {
-			u.CallsOut = callsOut == "true"
 			return u, customer
 		}
 	}

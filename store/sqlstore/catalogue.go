@@ -256,6 +256,16 @@ func userFields(u *store.SIPUser) fields {
 		{"pickup_group", &u.PickupGroup},
 		{"voice_mail", &u.VoiceMail},
 		{"email", &u.Email},
+		{"pbx", &u.PBX.Enabled},
+		{"pbx_host", &u.PBX.Address.Host},
+		{"pbx_port", &u.PBX.Address.Port},
+		{"pbx_transport", &u.PBX.Address.Transport},
+		{"pbx_second_host", &u.PBX.Second.Host},
+		{"pbx_second_port", &u.PBX.Second.Port},
+		{"pbx_second_transport", &u.PBX.Second.Transport},
+		{"pbx_trust_udp", &u.PBX.TrustUDP},
+		{"pbx_channels", &u.PBX.Channels},
+		{"pbx_fallback", &u.PBX.Fallback},
 	}
 }
 

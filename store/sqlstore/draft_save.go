@@ -129,6 +129,7 @@ func (d *draft) plan() (*pipeline, error) {
 	d.references.links.write(p)
 	d.references.links.remove(p)
 	d.guardDomains(p)
+	d.pbxHosts.guard(p)
 	// Last, because on CockroachDB this lock against a removal ([kind.remove]) also blocks an account's calls.
 	requireUnremoved(p, d.referred)
 	return p, nil

@@ -18,6 +18,7 @@ type userDraft struct {
 	groupsByExtension *index[store.Group]
 	groupsByName      *index[store.Group]
 	references        *referenceDraft
+	pbxHosts          pbxHosts
 }
 
 func newUserDraft(d *draft) *userDraft {
@@ -31,7 +32,7 @@ func newUserDraft(d *draft) *userDraft {
 	const filter = "extension <> ''"
 	g := newTable(d, groups, groupColumns, scanGroup, "id", func(g store.Group) key { return keyOf(g.ID) })
 	return &userDraft{
-		d: d, users: t, references: newReferenceDraft(d, g),
+		d: d, users: t, references: newReferenceDraft(d, g), pbxHosts: newPBXHosts(t),
 		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
 		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
 		groupsByName: g.index("customer_id, folded_name", "", func(g store.Group) key {
@@ -53,7 +54,7 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 		return failed(err, "put SIP user")
 	}
 	old, _ := p.users.get(key{u.Realm, u.Username})
-	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u)); err != nil {
+	if err := p.checkUser(old, &u); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
 	p.users.put(u)
@@ -67,7 +68,7 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	}
 	old, found := p.users.get(key{u.Realm, username})
 	_, taken := p.users.get(key{u.Realm, u.Username})
-	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u))
+	err := p.checkUser(old, &u)
 	switch {
 	case err != nil:
 	case !found:
@@ -82,6 +83,12 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	p.users.put(u)
 	p.changed(ctx, old, u)
 	return nil
+}
+
+// checkUser checks a new or changed user against the other rows.
+func (p *userDraft) checkUser(old store.SIPUser, u *store.SIPUser) error {
+	return cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, *u), p.checkName(old, *u), p.pbxHosts.checkFree(old, *u),
+		p.claimExtension(old, u))
 }
 
 // deleteSIPUser is not part of store.Draft: only the Store uses it.

@@ -35,9 +35,10 @@ var unerasedColumns = map[string]string{
 	"office_record": "kind owner value",
 
 	// Configuration that goes with its row.
-	"customer":                "blocked_by sip_domain",
-	"account":                 "blocked_by",
-	"sip_user":                "realm ha1_md5 ha1_sha256 extension extension_owner pickup_group voice_mail",
+	"customer": "blocked_by sip_domain",
+	"account":  "blocked_by",
+	"sip_user": "realm ha1_md5 ha1_sha256 extension extension_owner pickup_group voice_mail " +
+		"pbx_host pbx_transport pbx_second_host pbx_second_transport",
 	"person":                  "role password link authenticator recovery_codes issuer employee_role user_key",
 	"api_token":               "hash role person_id customers ceiling employee_role user_key",
 	"room_owner":              "person_id",

@@ -30,7 +30,7 @@ const withoutNumberQuery = `SELECT COALESCE(MIN(c.name), '') FROM customer AS c 
 
 // anonymousQuery finds Inventory.Anonymous.
 const anonymousQuery = `SELECT COALESCE(MIN(u.username), '') FROM sip_user AS u JOIN account AS a ON a.id = u.account_id
-	WHERE u.calls_out = 1 AND u.number = '' AND a.calls_from = ''`
+	WHERE u.calls_out = 1 AND u.pbx = 0 AND u.number = '' AND a.calls_from = ''`
 
 func scanInventory(r scanner) (i store.Inventory, err error) {
 	err = r.Scan(&i.Carrier, &i.Route, &i.EmergencyRoute, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room,

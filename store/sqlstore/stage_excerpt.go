@@ -30,6 +30,7 @@ type Excerpt struct {
 	// These are unique in the cluster. The rows that have them are added, so that a conflict shows before the commit.
 	Accounts, Numbers, Emails, Domains []string
 	Users                              []store.SIPUser
+	PBXHosts                           []string
 }
 
 // Conditions in which ? stands for the ids of the selected customers.
@@ -146,6 +147,11 @@ func (s *Store) readExcerpt(ctx context.Context, e Excerpt) (copied map[string]m
 			}
 			if columns, tuples := e.claims(t.name); condition != everyRow {
 				t.currentShape().each(p, columns, tuples, "", keep)
+			}
+			if t.name == "sip_user" && condition != everyRow {
+				for _, column := range pbxHostColumns {
+					t.currentShape().each(p, []string{column}, hostTuples(e.PBXHosts), "", keep)
+				}
 			}
 		}
 	})

@@ -29,6 +29,7 @@ func (c stagedChanges) guard(p *pipeline) {
 		t.requireFreeExtensions(p)
 	}
 	c.guardDomains(p)
+	c.guardPBXHosts(p)
 	for person, kept := range c.sessions {
 		p.require("("+countSessions+") <= $2", person, kept)
 	}

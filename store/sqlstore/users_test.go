@@ -1,7 +1,11 @@
 package sqlstore
 
 import (
+	"errors"
+	"fmt"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/conclave-voice/conclave/store"
@@ -43,5 +47,35 @@ func TestSIPUsersOfThePreviousRelease(t *testing.T) {
 		u.HA1MD5 = strings.Repeat("c", 32)
 		exec("UPDATE sip_user SET ha1_md5 = $1 WHERE realm = 'r' AND username = 'ann'", u.HA1MD5)
 		expect(u)
+	})
+}
+
+func TestAHostHasOnePBX(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		w := newWorld(t, openMigrated(t, dsn))
+		for round := range 10 {
+			at := store.PBXAddress{Host: fmt.Sprint("192.0.2.", 1+round), Port: 5060, Transport: "udp"}
+			var users [2]store.SIPUser
+			var errs [2]error
+			var puts sync.WaitGroup
+			for i, p := range []store.PBX{{Enabled: true, Address: at}, {Enabled: true, Second: at}} {
+				users[i] = store.SIPUser{Realm: "r", Username: fmt.Sprintf("pbx%d-%d", round, i), AccountID: w.account.ID, PBX: p,
+					HA1MD5: strings.Repeat("a", 32), HA1SHA256: strings.Repeat("b", 64)}
+				puts.Go(func() { errs[i] = w.s.PutSIPUser(t.Context(), users[i]) })
+			}
+			puts.Wait()
+			winner := slices.Index(errs[:], nil)
+			if winner < 0 || !errors.Is(errs[1-winner], store.ErrConflict) {
+				t.Fatalf("two users ask for one host: %v", errs)
+			}
+			renamed := users[winner]
+			renamed.Username += "x"
+			if err := w.s.RenameSIPUser(t.Context(), users[winner].Username, renamed); err != nil {
+				t.Fatal(err)
+			}
+			if got, err := w.s.SIPUser(t.Context(), "r", renamed.Username); err != nil || got != renamed {
+				t.Errorf("got %+v, %v; want %+v", got, err, renamed)
+			}
+		}
 	})
 }

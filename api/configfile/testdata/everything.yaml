@@ -162,7 +162,15 @@ customers:
         voice-mail: "on"
         email: alice@example.net
         mailbox-listeners: [bob]
-      - {username: bob, account: acme-1, extension: "302"}
+      - username: bob
+        account: acme-1
+        extension: "302"
+        pbx: true
+        pbx-address: 203.0.113.77:5060;transport=tcp
+        pbx-second-address: 203.0.113.78:5080
+        pbx-trust-udp: true
+        pbx-channels: 30
+        pbx-fallback: "+491715550100"
     applications:
       - {name: Greeter, account: acme-1, script: {file: scripts/acme-greeter.yaml}}
       - name: Remote

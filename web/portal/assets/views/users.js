@@ -58,7 +58,18 @@ export function draw(data) {
 }
 
 /** @param {User} user */
-const registration = user => user.phones?.length ? word('Online', 'on') : word('Offline', 'soft');
+function registration(user) {
+  if (user.phones?.length) return word(user.pbx ? 'PBX online' : 'Online', 'on');
+  if (user.pbxAddress || user.pbxSecondAddress) return word('PBX by address', 'soft');
+  return word(user.pbx ? 'PBX offline' : 'Offline', 'soft');
+}
+
+/** @param {User} user */
+const pbxPanel = user => panel('PBX', facts([
+  ['Address', user.pbxAddress ?? 'It registers'], ['Second address', user.pbxSecondAddress],
+  ['Calls over UDP', user.pbxTrustUdp ? 'Trusted by their address' : 'Need the password'],
+  ['Channels', user.pbxChannels ?? 'No limit'], ['Fallback number', user.pbxFallback ?? 'None'],
+]));
 
 /** @param {User} user */
 function forwardedTo({ forwarding: f }) {
@@ -113,10 +124,12 @@ function drawUser({ user, forwarding, dials, registrations }) {
     ]),
     panel('Settings', facts([
       ['Username', h('code', null, username)], ['Extension', user.extension], ['Account', user.accountName],
-      ['Outside calls', user.callsOut ? 'Allowed' : 'Not allowed'], ['Caller ID', user.number ? telephone(user.number) : 'The account’s'],
-      ['Voice mail', user.voiceMail ? { on: 'On', off: 'Off' }[user.voiceMail] : 'As in the office settings'],
+      ['Outside calls', user.callsOut ? 'Allowed' : 'Not allowed'],
+      ['Caller ID', user.number ? telephone(user.number) : user.pbx ? 'Any of its numbers' : 'The account’s'],
+      ['Voice mail', user.voiceMail ? { on: 'On', off: 'Off' }[user.voiceMail] : user.pbx ? 'Off' : 'As in the office settings'],
       ['E-mail address', user.email], ['Pickup group', user.pickupGroup],
     ])),
+    user.pbx && pbxPanel(user),
     panel('Phones',
       table('', phoneColumns, user.phones ?? [], ['No phone is registered. Enter the phone settings in a desk phone, or sign in to the ',
         h('a', { href: '/phone/', target: '_blank' }, 'web phone'), '.']),

@@ -22,6 +22,12 @@ import { showPhoneSettings } from './secrets.js';
  * @property {string} [pickupGroup]
  * @property {'on' | 'off'} [voiceMail]
  * @property {string} [email]
+ * @property {boolean} [pbx]
+ * @property {string} [pbxAddress]
+ * @property {string} [pbxSecondAddress]
+ * @property {boolean} [pbxTrustUdp]
+ * @property {number} [pbxChannels]
+ * @property {string} [pbxFallback]
  * @property {Record<'always' | 'busy' | 'noAnswer' | 'unregistered' | 'mobile', string>} [forwarding]
  * @property {Phone[]} [phones]
  */
@@ -39,6 +45,8 @@ const nameField = inputs.one('name');
 const extensionField = inputs.one('extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}' });
 const payerHint = { says: 'It pays for the user’s calls.' };
 
+const pbxSection = () => section('PBX', ...inputs.section('pbx'));
+
 const rareFields = () => [
   picker('Caller ID', 'number', { path: '/numbers', name: n => telephone(n.number) },
     { says: 'One of the customer’s access numbers. Empty: the account’s caller ID.' }),
@@ -54,6 +62,7 @@ export async function addUser(customer) {
   const fields = [
     nameField, inputs.one('username', { autocapitalize: 'none', autocomplete: 'off', says }),
     extensionField, accountField(customer?.id, payerHint), ...inputs.section('settings'), section('More settings', ...rareFields()),
+    pbxSection(),
   ];
   const initial = { account: await onlyAccount(customer?.id), callsOut: true };
   const settings = await editObject('New SIP user', fields, initial, values => post('/sip-users', filled(values)), 'Add user');
@@ -64,9 +73,10 @@ export async function addUser(customer) {
 export async function editUser(user) {
   const signIn = section('Account and sign-in', accountField(undefined, payerHint), inputs.one('username'),
     inputs.one('password', { minlength: 8, maxlength: undefined })); // a browser would silently truncate a pasted password
-  const fields = [nameField, extensionField, ...inputs.section('settings'), ...rareFields(), isOperator() && signIn];
+  const fields = [nameField, extensionField, ...inputs.section('settings'), ...rareFields(), pbxSection(), isOperator() && signIn];
   const old = {
     name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '',
+    pbx: false, pbxAddress: '', pbxSecondAddress: '', pbxTrustUdp: false, pbxChannels: 0, pbxFallback: '',
     ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
   };
   const saved = await editObject(`Edit ${user.name ?? user.username}`, fields, old,
