@@ -22,6 +22,7 @@ type digestResult struct {
 	malformed bool
 	wrong     bool // the password, or the user is locked out
 	void      bool // a ticket that does not hold
+	revoked   bool // likewise, the credential of a device
 	detail    string
 	ruling    screening.Ruling
 	challenge []signaling.Header
@@ -34,7 +35,7 @@ func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r scree
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) bool {
 		verdict, err = challenger.Verify(ctx, r, e.Directory)
-		return err == nil && (verdict.Outcome == screening.Wrong || verdict.Outcome == screening.Void)
+		return err == nil && verdict.Outcome.Refuses()
 	})
 	if err != nil {
 		return digestResult{}, err
@@ -42,7 +43,8 @@ func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r scree
 	return e.judgeDigest(challenger, verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
 }
 
-// judgeDigest treats all credentials of a user who is locked out as wrong.
+// judgeDigest treats all credentials of a user who is locked out as wrong, except those of its devices. They cannot be guessed,
+// and must keep working beside a phone that retries an old password.
 func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
 	a := &e.admission
 	d, stale := digestResult{username: verdict.Username, detail: verdict.Outcome.String()}, false
@@ -53,6 +55,10 @@ func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict
 		// Only correct credentials are reported as stale when they are replayed, and a user who is locked out must not learn that.
 		stale = verdict.Username == "" || !a.Guard.Locked(login)
 	case screening.Accepted, screening.Wrong:
+		if verdict.User.ByDevice != "" {
+			d.accepted, d.user = true, verdict.User
+			return d
+		}
 		if d.ruling = a.Guard.Judge(login, verdict.Outcome == screening.Accepted); d.ruling.Accepted {
 			d.accepted, d.user = true, verdict.User
 			return d
@@ -66,6 +72,8 @@ func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict
 		}
 	case screening.Void:
 		d.void = true
+	case screening.Revoked:
+		d.revoked = true
 	case screening.Malformed:
 		d.malformed = true
 		return d

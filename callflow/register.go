@@ -85,7 +85,7 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 	request := digestRequest(r.Origin, "REGISTER")
 	verdict, err := challenger.Verify(context.Background(), request, a)
 	// During a lockout a wrong password must take no longer than the right one.
-	if err != nil || verdict.Outcome == screening.Wrong && !a.final && !a.locked {
+	if err != nil || verdict.Outcome.Refuses() && !a.final && !a.locked {
 		return nil, nil, false
 	}
 	d := e.judgeDigest(challenger, verdict, a.guesser, request.Source)
@@ -177,6 +177,8 @@ func refusalReason(user string, d digestResult, status int) (_ history.Reason, r
 		return history.Unavailable, true
 	case d.malformed:
 		return history.Malformed, true
+	case d.revoked:
+		return history.DeviceRevoked, true
 	case d.void:
 		return history.SessionEnded, true
 	case !d.wrong:

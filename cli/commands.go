@@ -7,7 +7,7 @@ func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		statusCommand(), exportCommand(), diffCommand(), applyCommand(), brandingCommand(),
 		officeCommand(), retentionCommand(), emergencyCommand(),
-		groupsCommand(),
+		groupsCommand(), devicesCommand(),
 		presenceCommand(),
 		personalDataCommand(), holdsCommand(), capturesCommand(),
 		voiceMailCommand(),

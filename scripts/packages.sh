@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The Debian packages that the tests need. scripts/test sources this file.
 
-needed=(sip-tester baresip baresip-ffmpeg linphone-cli ffmpeg sox flite espeak-ng postgresql pgbouncer freeradius kamailio
+needed=(sip-tester baresip baresip-ffmpeg linphone-cli zbar-tools ffmpeg sox flite espeak-ng postgresql pgbouncer freeradius kamailio
 	kamailio-tls-modules rtpengine-daemon coturn python3-aiosmtpd prometheus iproute2 nftables jq g++ libopus0 libspeex1 libbcg729-0
 	libspandsp-dev nginx-light pebble tshark sngrep)
 command -v npm >/dev/null || needed+=(npm)

@@ -71,6 +71,7 @@ type CallSettings struct {
 	MediaTimeout, MaxRingTime        time.Duration
 	MaxCalls, MaxParticipants        int    // 0: no limit
 	PhoneServer                      string // empty: the node's SIP address
+	DeviceServers, DeviceTemplates   string
 	CustomerSIPUsers                 int
 	OfficeMemory                     int // MiB
 }
@@ -133,6 +134,7 @@ type settings struct {
 	tls      sipTLS
 	turn     *turn.Servers
 	speech   sounds.Speech
+	devices  deviceSettings
 
 	offlineCredit money.Amount
 	observers     observers.Checked
@@ -163,6 +165,9 @@ func (c Config) check() (settings, error) {
 		return s, err
 	}
 	if s.tls, err = c.sipTLS(s.web.HTTPS); err != nil {
+		return s, err
+	}
+	if s.devices, err = c.checkDevices(); err != nil {
 		return s, err
 	}
 	if s.turn, err = c.turn(); err != nil {

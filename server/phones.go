@@ -52,7 +52,7 @@ func (n *Node) phoneServices() backend.PhoneServices {
 	if n.cluster != nil {
 		finder.Others = n.cluster.Registrars().Histories
 	}
-	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder,
+	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder, DeviceOrigin: n.deviceOrigin(),
 		CertifiedName: n.config.Web.Certificate.Domain,
 		UsersByHost:   func() map[string][]string { return n.calls.Registrar.Bindings.UsersByHost(n.clock.Now()) },
 		Push:          sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/conclave-voice/conclave/api/callcontrol"
+	"github.com/conclave-voice/conclave/office/provisioning"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/web/callback"
 	"github.com/conclave-voice/conclave/web/meeting"
@@ -30,6 +31,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	mux.Handle("GET "+meeting.Prefix, meeting.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle(meeting.LocalRelayPattern, relays)
 	local := replica.NewReader(n.storage.Store, n.storage.Replica, n.storage.Breaker).Preferring(func() bool { return true })
+	mux.Handle("GET "+provisioning.Prefix, n.deviceFiles(local))
 	mux.Handle(meeting.PrejoinPattern, meeting.Prejoin{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.checked.country,
 		Clock: n.clock, Logger: n.logger.Named("prejoin")})
 	meeting.ChatFiles{Files: n.calls.ChatFiles, Connections: n.web.Connections, Logger: n.logger.Named("chat")}.AddTo(ctx, mux)

@@ -151,6 +151,10 @@ type SIPUser struct {
 	Email string `json:",omitzero"`
 	// PBX makes the user the trunk of a PBX.
 	PBX PBX `json:",omitzero"`
+	// Devices are the phones that set themselves up.
+	Devices Devices `json:",omitzero"`
+	// ByDevice is set, and not stored, if a request has logged in with a device's credential in place of the user's password.
+	ByDevice DeviceTag `json:"-"`
 }
 
 // Key names the user's mailbox and other state within its customer.
@@ -208,4 +212,6 @@ type Page struct {
 	Removed bool `json:"Removed,omitzero"`
 	// Search narrows the lists of named objects, conferences, recordings and transcripts. It is not sent to other nodes.
 	Search Search `json:"-"`
+	// WithDevices lists only the SIP users that have devices. It is not sent to other nodes.
+	WithDevices bool `json:"-"`
 }

@@ -326,6 +326,7 @@ func (u SIPUser) Validate() error {
 	return first(
 		validateExtension(u.Extension),
 		u.PBX.validate(u.Username),
+		u.validateDevices(),
 		digits("number of the SIP user", u.Number),
 		identified("account of the SIP user", u.AccountID),
 		needed("SIP user name", u.Username),

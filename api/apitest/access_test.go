@@ -174,6 +174,7 @@ func bodies(d tenantData) map[string]string {
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
 	all["add-erasure"] = fmt.Sprintf(`{"number":"+49 30 7654321","customerId":%q}`, d.customer.ID)
+	all["add-device"], all["edit-device"] = `{"name":"Desk","vendor":"snom"}`, `{"keys":["101"]}`
 	all["start-capture"] = `{"number":"+49 30 7654321"}`
 	all["add-hold"] = `{"number":"+49 30 7654321","reason":"traceback"}`
 	all["export-personal-data"] = all["add-erasure"]
@@ -200,7 +201,7 @@ func queries(d tenantData) map[string]string {
 func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID),
-		"{transcript}", string(d.transcript.ID), "{gateway}", "android", "{hold}", "nothing", "{capture}", "nothing",
+		"{transcript}", string(d.transcript.ID), "{gateway}", "android", "{device}", "Desk", "{hold}", "nothing", "{capture}", "nothing",
 		"{video}", "ann-camera.webm", "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
 		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }

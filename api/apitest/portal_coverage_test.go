@@ -73,7 +73,7 @@ var portalModules = map[string]string{
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
 	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations list-unknown-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
-		list-call-links revoke-call-link revoke-call-links`,
+		list-call-links revoke-call-link revoke-call-links list-user-devices add-device edit-device reset-device remove-device`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,

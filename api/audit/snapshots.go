@@ -80,6 +80,13 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 			"username": v.Username, "name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
 			"voiceMail": string(v.VoiceMail), "email": v.Email}
 		maps.Copy(p.Fields, rest.FieldsOf(sipusers.PBXView(v.PBX)))
+		for _, d := range v.Devices.List() {
+			for name, value := range rest.FieldsOf(sipusers.DeviceView(v.SIPUser, d)) {
+				if name != "id" && name != "sipUser" && name != "accountId" {
+					p.Fields["devices."+string(d.ID)+"."+name] = value
+				}
+			}
+		}
 		return p
 	case store.Group:
 		return named("group", string(v.ID), v.Name, v.CustomerID, office.GroupView(v))

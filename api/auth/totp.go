@@ -6,13 +6,13 @@ import (
 	"encoding/base32"
 	"encoding/hex"
 	"fmt"
-	"image/color"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/boombuler/barcode/qr"
 	"github.com/pquerna/otp/totp"
+
+	"github.com/conclave-voice/conclave/api/internal/qrcode"
 )
 
 // This file implements two-factor authentication: TOTP codes (RFC 6238) from an authenticator app, and the one-time recovery codes that
@@ -40,23 +40,9 @@ func newTOTPSecret(account string) (s totpSecret, err error) {
 	if err != nil {
 		return s, fmt.Errorf("generate a TOTP secret: %w", err)
 	}
-	picture, err := qr.Encode(key.URL(), qr.M, qr.Auto)
-	if err != nil {
-		return s, fmt.Errorf("encode the TOTP QR code: %w", err)
-	}
 	s = totpSecret{Text: key.Secret(), URL: key.URL()}
-	for y := range picture.Bounds().Dy() {
-		var row strings.Builder
-		for x := range picture.Bounds().Dx() {
-			if picture.At(x, y) == color.Black {
-				row.WriteByte('1')
-			} else {
-				row.WriteByte('0')
-			}
-		}
-		s.QR = append(s.QR, row.String())
-	}
-	return s, nil
+	s.QR, err = qrcode.Rows(s.URL)
+	return s, err
 }
 
 // checkTOTP reports whether a code is valid now, and when it was generated. Pass that as last next time, so that no code is accepted twice.

@@ -156,4 +156,6 @@ type PhoneServices struct {
 	Registrar   Phones          // may be nil
 	History     *history.Finder // may be nil
 	Push        store.PushGateways
+	// DeviceOrigin begins the URLs of devices. It is empty if the node has no address that is safe for passwords.
+	DeviceOrigin string
 }

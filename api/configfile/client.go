@@ -62,6 +62,7 @@ type request struct {
 	operation string
 	// customer is an id. It fills the parameter of that name, if the operation has one. object fills any other parameter of the path.
 	customer, object string
+	user             string // fills the parameter username, if that is not the object
 	query            url.Values
 	body             body
 	file             string // in place of a body
@@ -121,6 +122,7 @@ func (c client) url(r request) string {
 		query.Set("customer", r.customer)
 	}
 	path = strings.Replace(path, "{customer}", cmp.Or(r.customer, r.object), 1)
+	path = strings.Replace(path, "{username}", url.PathEscape(cmp.Or(r.user, r.object)), 1)
 	if before, rest, found := strings.Cut(path, "{"); found {
 		_, after, _ := strings.Cut(rest, "}")
 		path = before + url.PathEscape(r.object) + after

@@ -28,7 +28,7 @@ var notConfiguration = map[string][]string{
 	"what users and members set": {"/session", "/sip-users/{username}/mailbox/messages", "/sip-users/{username}/mailbox/greeting",
 		"/sip-users/{username}/mailbox/pin", "edit-forwarding", "edit-speed-dials", "put-agent-login", "put-night-key", "set-room-owner"},
 	"messages, trials and new secrets": {"invite-person", "send-invitation", "make-join-link", "test-webhook", "check-script", "try-prompt",
-		"rotate-webhook-secret", "reset-sip-password"},
+		"rotate-webhook-secret", "reset-sip-password", "reset-device"},
 	"renaming, restoring, and the end of a customer": {"edit-tariff", "edit-product", "edit-carrier",
 		"restore-account", "restore-customer", "restore-tariff", "remove-customer"},
 	"other ways to the same settings": {"/configuration", "/spreadsheets/", "put-rates", "import-rates", "revoke-call-links"},
@@ -130,13 +130,14 @@ const nothing = `
 {tariffs: [], products: [], carriers: [], routes: [], call-rules: [], push-gateways: [], numbers: [], people: [], tokens: [], holds: [],
  branding: {}, retention: {}, customers: [
   {name: Acme, accounts: [], numbers: [], rooms: [], sip-users: [], applications: [], prompts: [], groups: [], callbacks: [], call-links: [],
-   webhooks: [], people: [], tokens: [], branding: {}, retention: {}, office: {speed-dials: {}, emergency: {locations: {}}}},
+   webhooks: [], devices: [], people: [], tokens: [], branding: {}, retention: {}, office: {speed-dials: {}, emergency: {locations: {}}}},
   {name: Fraud, blocked: false, accounts: [], people: []}]}`
 
 // essential are the keys that identify an object, that it needs, that cannot change, or that stay if they are left out.
 var essential = regexp.MustCompile(`^(\.(customers\.)?(` + `(routes|holds|call-links|webhooks|prompts|products|tariffs\.rates).*|` +
 	`[a-z-]+(\.(account|role|currency|address|action|position|provider|url|script|kind|blocked|granted|off|product|home-site|expires-at).*)?|` +
 	`(tariffs|carriers|push-gateways|people|tokens|accounts|rooms|applications|groups)\.name|(numbers|callbacks)\.number|` +
+	`devices\.(name|sip-user|vendor)|` +
 	`people\.email|tokens\.customers|accounts\.tariff|sip-users\.(username|realm)|rooms\.code-(space|digits)|` +
 	`groups\.(hours(\.zone)?|menu(\.greeting)?)|office\.(speed-dials.*|emergency(\.locations.*)?)))?$`)
 

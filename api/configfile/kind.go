@@ -218,7 +218,7 @@ type catalogue []*kind
 func newCatalogue() catalogue {
 	return catalogue{
 		tariffKind(), productKind(), carrierKind(), routeKind(), callRuleKind(), pushGatewayKind(),
-		customerKind(), accountKind(), numberKind(), roomKind(), userKind(), applicationKind(),
+		customerKind(), accountKind(), numberKind(), roomKind(), userKind(), deviceKind(), applicationKind(),
 		promptKind(), groupKind(), officeKind(), callbackKind(), callLinkKind(), webhookKind(), personKind(), tokenKind(),
 		brandingKind(inCluster), brandingKind(inCustomer), retentionKind(inCluster), retentionKind(inCustomer), holdKind(),
 	}

@@ -219,7 +219,7 @@ func (e *entry) took(changed []*field) {
 func (e *entry) request(operation string) request {
 	r := request{operation: operation, customer: e.customerID(), object: e.wanted.text(e.kind.fields[0].key)}
 	if e.object != nil {
-		r.object = e.object.id
+		r.object, r.user = e.object.id, e.object.user
 		if realm := e.object.values.text("realm"); realm != "" {
 			r.query = url.Values{"realm": {realm}}
 		}

@@ -19,6 +19,8 @@ type object struct {
 	// id is its name in the API's paths.
 	id     string
 	values values
+	// user is the SIP user in whose path it is, if it is a device.
+	user string
 	// name is its identity. label is the name by which others refer to it, which has a number if an older object has the same name.
 	name, label string
 	// namesakes counts the younger objects with its name.

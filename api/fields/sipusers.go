@@ -6,14 +6,14 @@ var sipUserRequests = []any{v1.NewSIPUser{}, v1.PutSIPUser{}, v1.SIPUserEdit{}}
 
 // SIPUsers is the table of SIP users. The portal has the sections "settings" and "more".
 var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserRequests, Fields: []Field{
-	{Path: "username", Kind: Text, Column: "username", Flag: "username", EditUsage: "new username",
+	{Path: "username", Kind: Text, Column: "username", Flag: "username", EditUsage: "new username; the user's devices then need new URLs",
 		Control: Control{Label: "Username", Required: true}},
 	{Path: "realm", Kind: Text, Column: "realm", Flag: "realm",
 		Usage: "realm of digest authentication: the node's, or the customer's SIP domain"},
 	{Path: "account", ShownAs: "accountId", Kind: Reference, Column: "account",
 		Flag: "account", Usage: "`ACCOUNT` that the user belongs to: id or name"},
 	{Path: "password", Kind: Secret, Column: "password", Flag: "password",
-		Control: Control{Label: "New password", Hint: "Empty: unchanged. A new username needs one."}},
+		Control: Control{Label: "New password", Hint: "Empty: unchanged. A new username needs one, and new URLs for the devices."}},
 	{Path: "callsOut", Kind: Bool, Column: "calls out",
 		Flag: "calls-out", Usage: "allow dialling outside numbers, within the account's limits; =false forbids it",
 		Control: Control{Section: "settings", Label: "May dial outside numbers", Hint: "The account pays, within its limits."}},

@@ -17,7 +17,7 @@ type Table struct {
 func All() []Table {
 	return []Table{
 		Customers, Accounts, Tariffs, Rates, Products, Carriers, Routes, CallRules, Numbers, Callbacks, CallLinks, Rooms,
-		SIPUsers, CallForwarding, SpeedDials, Offices, Groups, PushGateways, Applications, Webhooks, People, Tokens, Branding, Retention, Holds,
+		SIPUsers, Devices, CallForwarding, SpeedDials, Offices, Groups, PushGateways, Applications, Webhooks, People, Tokens, Branding, Retention, Holds,
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 func TestPushTokensWithoutAGatewayAreHiddenToo(t *testing.T) {
-	if v := phoneView(registrar.Binding{URI: "sip:a@b;pn-prid=secret;transport=tls"}); v.Contact != "sip:a@b;transport=tls" {
+	if v := phoneView(store.SIPUser{}, registrar.Binding{URI: "sip:a@b;pn-prid=secret;transport=tls"}); v.Contact != "sip:a@b;transport=tls" {
 		t.Error(v.Contact)
 	}
 }

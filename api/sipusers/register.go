@@ -15,4 +15,5 @@ func Register(s *rest.Server) {
 	registerPresence(s)
 	registerUserCalls(s)
 	registerPhoneSetup(s)
+	registerDevices(s)
 }

@@ -83,16 +83,20 @@ func (h UserResource) withPhones(ctx context.Context, users ...store.SIPUser) fu
 		v.Forwarding = forwardingOf(u)
 		for _, b := range phones[u.Username] {
 			if u.Realm == h.realm {
-				v.Phones = append(v.Phones, phoneView(b))
+				v.Phones = append(v.Phones, phoneView(u, b))
 			}
 		}
 		return v
 	}
 }
 
-func phoneView(b registrar.Binding) v1.Phone {
+func phoneView(u store.SIPUser, b registrar.Binding) v1.Phone {
 	v := v1.Phone{Contact: signaling.WithoutPush(b.URI), Agent: b.Agent, Source: b.Flow.Remote.String(),
 		Transport: strings.ToLower(b.Flow.Network), Node: rest.PlaceView(b.Node), Until: b.Until.Truncate(time.Second)}
+	login, _ := registrar.LoginOf(u, b.Proof)
+	if device, found := u.Devices.Tagged(login.ByDevice); found {
+		v.Device = device.Name
+	}
 	if b.Push != nil {
 		v.Push = b.Push.Provider
 	}

@@ -123,6 +123,7 @@ type Phone struct {
 	Node      Place     `json:"node" doc:"The node that it registered with"`
 	Until     time.Time `json:"until" doc:"When the registration expires"`
 	Push      string    `json:"push,omitempty" doc:"The provider by which a push gateway wakes it. Its token is never shown" example:"apns"`
+	Device    string    `json:"device,omitempty" doc:"The name of its device. Absent if it uses the user's password"`
 }
 
 // SIPUserEdit changes only the fields that are set.

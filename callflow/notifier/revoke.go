@@ -15,8 +15,8 @@ import (
 // A subscriber is looked up again after checkInterval. With more than 500 it takes longer, to spare the database.
 const checkInterval, checksPerSecond = 10 * time.Second, 50
 
-// checkUsers ends the subscriptions of users who were removed, or have another password or account, until ctx is done. Those of
-// the others follow their resources.
+// checkUsers ends the subscriptions of revoked devices, and of users who were removed or have another password or account, until ctx
+// is done. Those of the others follow their resources.
 func (s *Service) checkUsers(ctx context.Context) {
 	for range pacing.Ticks(ctx, pacing.Aligned(s.node.Clock), time.Second) {
 		_ = contain.Do("notifier", s.node.Logger, func() error {
@@ -55,7 +55,7 @@ func (s *Service) isRevoked(ctx context.Context, c credentials) (revoked bool) {
 	defer cancel()
 	store.Confirm(ctx, func(ctx context.Context) bool {
 		user, err := s.config.Users.SIPUser(ctx, s.config.Realm, c.name)
-		revoked = errors.Is(err, store.ErrNotFound) || err == nil && (user.Key() != c.key || registrar.ProofOf(user) != c.proof)
+		revoked = errors.Is(err, store.ErrNotFound) || err == nil && (user.Key() != c.key || !registrar.Holds(user, c.proof))
 		return revoked
 	})
 	return revoked

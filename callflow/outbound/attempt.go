@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -63,6 +64,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		ctx, cancel := d.node.StoreContext(in.shown.Emergency.Context())
 		defer cancel()
 		if user, customer := d.config.Directory.CurrentUser(ctx, in.Contact); customer != "" {
+			user, _ = registrar.LoginOf(user, in.forked.phone.Proof)
 			c.SetLogin(user)
 			if user.PBX.Enabled {
 				a.pbx = &store.OwnedUser{SIPUser: user, CustomerID: customer}

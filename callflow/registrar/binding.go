@@ -60,11 +60,33 @@ type bindingKey struct {
 	regID                int
 }
 
-// ProofOf changes with a user's password or account, and reveals neither.
+// ProofOf changes with a user's password or account, and reveals neither. That of a device's login is independent of the password.
 func ProofOf(u store.SIPUser) string {
+	if u.ByDevice != "" {
+		u.HA1MD5, u.HA1SHA256 = string(u.ByDevice), ""
+	}
 	text := append(make([]byte, 0, 192), u.HA1MD5...)
 	sum := sha256.Sum256(append(append(text, u.HA1SHA256...), u.AccountID...))
 	return hex.EncodeToString(sum[:8])
+}
+
+// LoginOf returns a user as logged in with the credential behind a proof, and whether that is still valid.
+func LoginOf(u store.SIPUser, proof string) (_ store.SIPUser, valid bool) {
+	if ProofOf(u) == proof { // spares most requests the list of devices
+		return u, true
+	}
+	for login := range u.Logins {
+		if ProofOf(login) == proof {
+			return login, true
+		}
+	}
+	return u, false
+}
+
+// Holds reports whether a proof is that of a user's password, or of one of its devices.
+func Holds(u store.SIPUser, proof string) bool {
+	_, valid := LoginOf(u, proof)
+	return valid
 }
 
 // Phones returns one binding per phone of a user, newest first. A phone may have several flows, or have moved to another site.
@@ -72,7 +94,7 @@ func Phones(u store.SIPUser, bindings []Binding) (phones []Binding) {
 	proof := ProofOf(u)
 	for _, b := range slices.SortedFunc(slices.Values(bindings), newestFirst) {
 		same := func(o Binding) bool { return b.SamePhone(&o) }
-		if b.Proof == proof && !slices.ContainsFunc(phones, same) {
+		if (b.Proof == proof || Holds(u, b.Proof)) && !slices.ContainsFunc(phones, same) {
 			phones = append(phones, b)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar/history"
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // LogRefusal adds a refused REGISTER to the history.
@@ -18,14 +19,14 @@ func (s *Service) LogRefusal(r *signaling.Register, owner history.Owner, why his
 }
 
 // logRemovals adds the bindings that a REGISTER has ended to the history.
-func (s *Service) logRemovals(r *signaling.Register, owner history.Owner, proof string, before, after []Binding) {
+func (s *Service) logRemovals(r *signaling.Register, owner history.Owner, user store.SIPUser, before, after []Binding) {
 	event := history.Displaced
 	if r.All || slices.ContainsFunc(r.Contacts, func(c signaling.Registered) bool { return c.Lasts == 0 }) {
 		event = history.Unregistered
 	}
 	for _, old := range before {
 		// A binding with another proof may be that of another customer, who had the name before.
-		if old.Proof == proof && !slices.ContainsFunc(after, func(b Binding) bool { return b.key() == old.key() }) {
+		if !slices.ContainsFunc(after, func(b Binding) bool { return b.key() == old.key() }) && Holds(user, old.Proof) {
 			s.History.Add(owner, old.historyEntry(event))
 		}
 	}

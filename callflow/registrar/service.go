@@ -71,7 +71,7 @@ func (s *Service) Register(
 	}
 	after := s.Bindings.copyOf(make([]Binding, 0, 2), user.Username, now)
 	registration := registrationOf(user, customer, before, after)
-	s.logRemovals(r, owner, proof, before, after)
+	s.logRemovals(r, owner, user, before, after)
 	for _, b := range registration.Phones {
 		s.History.Add(owner, b.historyEntry(history.Registered))
 	}
@@ -85,7 +85,7 @@ func (s *Service) Register(
 	}
 	var all []signaling.Registered
 	for _, b := range after {
-		if b.Proof == proof {
+		if b.Proof == proof || Holds(user, b.Proof) {
 			all = append(all, signaling.Registered{URI: b.URI, Instance: b.Instance, RegID: b.RegID, Lasts: max(b.Until.Sub(now), time.Second)})
 		}
 	}

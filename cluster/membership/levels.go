@@ -34,6 +34,9 @@ const SIPDomains Feature = "SIP domains"
 // PBXTrunks are SIP users with the settings of a PBX. An older node takes them for phones.
 const PBXTrunks Feature = "PBX trunks"
 
+// Devices have credentials of their own. An older node counts those as wrong passwords, and locks their network out.
+const Devices Feature = "devices"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -47,6 +50,7 @@ var featureLevels = map[Feature]uint64{
 	ForwardedCallerID: 14,
 	SIPDomains:        14,
 	PBXTrunks:         14,
+	Devices:           14,
 	Protection:        14,
 	PackedTraces:      14,
 

@@ -3,6 +3,7 @@ package presence
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -48,7 +49,12 @@ func (b promptBudget) allow(customer store.CustomerID, now time.Time) bool {
 type registration struct {
 	Username string       `json:"Username"`
 	UserID   store.UserID `json:"UserID,omitempty"`
-	Proof    string       `json:"Proof"` // see registrar.ProofOf
+	Proof    string       `json:"Proof"` // of each credential with a binding, separated by spaces; see registrar.ProofOf
+}
+
+// holds reports whether one of the registered phones still has a valid credential.
+func (reg registration) holds(u store.SIPUser) bool {
+	return slices.ContainsFunc(strings.Fields(reg.Proof), func(proof string) bool { return registrar.Holds(u, proof) })
 }
 
 type registered = officestate.Entry[registration]
@@ -149,8 +155,14 @@ func (r *registrations) users() (all []activity.Party) {
 // record makes this site's record of a user agree with the bindings.
 func (r *registrations) record(customer store.CustomerID, u store.SIPUser) {
 	key := officestate.UserKey(customer, u, r.config.Node.Place.Site)
-	want := registration{Username: u.Username, UserID: u.ID, Proof: registrar.ProofOf(u)}
-	if r.until(want).IsZero() {
+	var proofs []string
+	for login := range u.Logins {
+		if proof := registrar.ProofOf(login); !r.config.Registrar.Bindings.Until(u.Username, proof, r.now()).IsZero() {
+			proofs = append(proofs, proof)
+		}
+	}
+	want := registration{Username: u.Username, UserID: u.ID, Proof: strings.Join(proofs, " ")}
+	if len(proofs) == 0 {
 		r.log(r.table.Delete(key))
 	} else if have, _ := r.table.Get(key); have != want {
 		r.log(r.table.Put(key, want, r.now().Add(lease)))
@@ -158,8 +170,13 @@ func (r *registrations) record(customer store.CustomerID, u store.SIPUser) {
 }
 
 // until returns when the last binding of a registration expires, or the zero time if there is none.
-func (r *registrations) until(reg registration) time.Time {
-	return r.config.Registrar.Bindings.Until(reg.Username, reg.Proof, r.now())
+func (r *registrations) until(reg registration) (last time.Time) {
+	for proof := range strings.FieldsSeq(reg.Proof) {
+		if until := r.config.Registrar.Bindings.Until(reg.Username, proof, r.now()); until.After(last) {
+			last = until
+		}
+	}
+	return last
 }
 
 func (r *registrations) log(err error) {

@@ -96,8 +96,8 @@ func (s *Service) changed(user activity.Party) {
 
 // Of returns a user's presence. It reads only memory.
 func (s *Service) Of(customer store.CustomerID, user store.SIPUser) Presence {
-	party, proof := activity.Party{Customer: customer, Name: user.Username}, registrar.ProofOf(user)
-	return s.compose(party, slices.DeleteFunc(s.reachable(party), func(r registered) bool { return r.Value.Proof != proof }))
+	party := activity.Party{Customer: customer, Name: user.Username}
+	return s.compose(party, slices.DeleteFunc(s.reachable(party), func(r registered) bool { return !r.Value.holds(user) }))
 }
 
 // of is Of without the stored user. It does not notice a new password until the registration is refreshed or expires.

@@ -88,6 +88,9 @@ func deriveAddresses(f *pflag.FlagSet, c *server.Config, m hostaddress.Machine) 
 		return err
 	}
 	byDefault(f, "phone-server", &c.Calls.PhoneServer, fmt.Sprintf("%s:%d", name, sip[0].Port()))
+	if c.SIPTLS.Port != 0 && !f.Changed("phone-server") {
+		byDefault(f, "device-servers", &c.Calls.DeviceServers, fmt.Sprintf("tls://%s:%d", name, c.SIPTLS.Port))
+	}
 	if f.Changed("public") || !slices.ContainsFunc(sip, func(a netip.AddrPort) bool { return hostaddress.MayHaveNAT(a.Addr()) }) {
 		return nil
 	}

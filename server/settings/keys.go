@@ -91,7 +91,7 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionNetwork, "domain", &c.Web.Certificate.Domain,
 			"DNS `NAME` whose port 443 leads to the nodes. They get and renew its certificate, which " +
 				"accepts the CA's terms. It changes the defaults of http, monitoring, portal-url and sip-tls, and for a single node those of " +
-				"sip, public and phone-server. Empty: none"},
+				"sip, public, phone-server and device-servers. Empty: none"},
 		{sectionNetwork, "acme-directory", &c.Web.Certificate.ACMEDirectory, "`URL` of the ACME CA for domain"},
 		{sectionNetwork, "acme-roots", &c.Web.Certificate.ACMERoots,
 			"`FILE` with the PEM certificates that verify acme-directory. Empty: the system's CAs"},
@@ -197,6 +197,10 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionCalls, "realm", &c.Calls.Realm, "`REALM` of digest authentication; it must not change while SIP users have passwords"},
 		{sectionCalls, "phone-server", &c.Calls.PhoneServer,
 			"`HOST[:PORT]` that phones register with, which is shown with a SIP user's new password. Empty: this node's SIP address"},
+		{sectionCalls, "device-servers", &c.Calls.DeviceServers, "`SERVER` that devices are set up for, and after a comma that of a second " +
+			"site, such as tls://a.example.com,tls://b.example.com:5061; also udp:// or tcp://. Empty: phone-server by UDP"},
+		{sectionCalls, "device-templates", &c.Calls.DeviceTemplates,
+			"`DIRECTORY` with templates that override or extend the built-in configuration files of devices. Empty: none"},
 		{sectionCalls, "customer-sip-users", &c.Calls.CustomerSIPUsers, "`NUMBER` of SIP users up to which a customer may add its own, " +
 			"at most 1000. 0: only operators and resellers add and remove SIP users, and reset their passwords"},
 		{sectionCalls, "chat-file-size", &c.Web.ChatFiles.Size, "`MEBIBYTES` that a file in a meeting's chat may have, the same on every " +

@@ -101,10 +101,15 @@ const (
 	Malformed                // not digest credentials that can be checked: 400
 	// Void is a ticket that does not hold: challenge. It cannot be guessed, so it must not lock its user's other phones out.
 	Void
+	// Revoked is the same for the credential of a device.
+	Revoked
 )
 
+// Refuses reports whether the credentials do not match the user, which a newer version of the user may change.
+func (o Outcome) Refuses() bool { return o == Wrong || o == Void || o == Revoked }
+
 func (o Outcome) String() string {
-	return [...]string{"missing", "accepted", "stale", "wrong", "malformed", "void ticket"}[o]
+	return [...]string{"missing", "accepted", "stale", "wrong", "malformed", "void ticket", "revoked device"}[o]
 }
 
 // Verdict is the result of Verify.
@@ -159,6 +164,9 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	known := err == nil
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return Verdict{}, fmt.Errorf("digest: look up the user: %w", err)
+	}
+	if given.device != "" {
+		return c.verifyDevice(user, r.Method, given, id), nil
 	}
 	verdict := Verdict{Outcome: Wrong, Username: strings.Clone(given.Username)}
 	ha1 := given.algorithm.ha1(user)

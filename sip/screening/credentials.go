@@ -66,7 +66,8 @@ type credentials struct {
 	digest.Credentials
 	algorithm algorithm
 	count     uint32
-	ticket    string // has been cut off the Username
+	ticket    string          // has been cut off the Username
+	device    store.DeviceTag // likewise
 }
 
 // proves reports whether the response was made with a password's hash.
@@ -176,8 +177,11 @@ func cutParamValue(s string) (value, rest string, closed bool) {
 // section 22.4).
 func checkable(given *digest.Credentials) *credentials {
 	user, ticket, _ := strings.Cut(given.Username, ticketMark)
+	var device store.DeviceTag
 	if ticket != "" {
 		given.Username = user
+	} else {
+		given.Username, device = store.CutDeviceLogin(given.Username)
 	}
 	if given.Userhash || given.Username == "" || len(given.Username) > maxName || len(ticket) > maxTicket {
 		return nil
@@ -191,7 +195,7 @@ func checkable(given *digest.Credentials) *credentials {
 	name := cmp.Or(given.Algorithm, "MD5") // RFC 7616 section 3.3
 	for _, a := range algorithms {
 		if strings.EqualFold(a.name, name) {
-			return &credentials{Credentials: *given, algorithm: a, count: count, ticket: ticket}
+			return &credentials{Credentials: *given, algorithm: a, count: count, ticket: ticket, device: device}
 		}
 	}
 	return nil

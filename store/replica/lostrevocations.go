@@ -37,6 +37,9 @@ func lackedChange(ctx context.Context, copied Reads, g revision.Grant) (change s
 	case revision.CallLink:
 		_, err := copied.CallLink(ctx, store.CallLinkID(g.Key))
 		return "the removal of call link", err == nil
+	case revision.Device:
+		u, err := copied.SIPUser(ctx, g.Realm, g.Name)
+		return "the revocation of a device of user", err == nil && slices.Contains(u.Devices.Tags(), store.DeviceTag(g.Key))
 	case revision.Account:
 		a, err := copied.Account(ctx, store.Scope{}, store.AccountID(g.Key))
 		return "the block or removal of account", err == nil && g.Revoked && !a.Blocked

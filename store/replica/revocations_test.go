@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -190,5 +191,22 @@ func TestRevocationsWithoutRevisionsOutlastAFailover(t *testing.T) {
 				t.Errorf("the alarm names %s", named)
 			}
 		})
+	}
+}
+
+func TestARevokedDeviceIsRefusedBeforeTheReplicaKnows(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	var devices []store.Device
+	for _, name := range []string{"kept", "lost"} {
+		devices = append(devices, store.Device{Name: name, Vendor: store.Snom, Credential: store.DeviceCredential{Tag: store.DeviceTag(name)}})
+	}
+	w.user.Devices = store.DevicesOf(devices)
+	w.must(w.source.PutSIPUser(ctx, w.user))
+	r := w.learning()
+	w.user.Devices = store.DevicesOf(devices[:1])
+	w.must(w.source.PutSIPUser(ctx, w.user))
+	user, err := NewReader(w.source, r, &guard{unavailable: true}).SIPUser(ctx, "r", "ann")
+	if login, _ := r.Logins().User("r", "ann"); err != nil || login != user || !slices.Equal(user.Devices.Tags(), []store.DeviceTag{"kept"}) {
+		t.Errorf("user %+v, %v; login %+v", user, err, login)
 	}
 }

@@ -3,6 +3,8 @@ package revision
 import (
 	"cmp"
 	"slices"
+
+	"github.com/conclave-voice/conclave/store"
 )
 
 // GrantKind is the table of a row that grants access.
@@ -13,15 +15,17 @@ const (
 	CallLink GrantKind = "call_link"
 	SIPUser  GrantKind = "sip_user"
 	Account  GrantKind = "account"
+	// Device is the credential of a device, which is in the row of its user.
+	Device GrantKind = "device"
 )
 
-// GrantKinds lists them.
+// GrantKinds lists those that are tables.
 var GrantKinds = []GrantKind{Token, CallLink, SIPUser, Account}
 
 // Grant is the state in which a revision has left such a row.
 type Grant struct {
 	Kind GrantKind
-	Key  string // a token's hash, a user's former SHA-256 digest, or else the id
+	Key  string // a token's hash, a user's former SHA-256 digest, a device's tag, or else the id
 	// Name is the one that operators know the row by, and Realm a user's.
 	Name, Realm string `json:",omitempty"`
 	// Revoked: the row is removed, or the account is blocked.
@@ -45,6 +49,15 @@ func Grants(tables []Table) (grants []Grant) {
 		for _, c := range t.Changes {
 			differs := func(column string) bool { return value(c.Before, column) != value(c.After, column) }
 			name := text(c.Row(), "name")
+			if GrantKind(t.Name) == SIPUser && differs("devices") {
+				kept := store.Devices(text(c.After, "devices")).Tags()
+				for _, tag := range store.Devices(text(c.Before, "devices")).Tags() {
+					if !slices.Contains(kept, tag) {
+						grants = append(grants,
+							Grant{Kind: Device, Key: string(tag), Name: text(c.Before, "username"), Realm: text(c.Before, "realm"), Revoked: true})
+					}
+				}
+			}
 			switch kind := GrantKind(t.Name); {
 			case kind == Token && c.Before != nil && differs("hash"):
 				grants = append(grants, Grant{Kind: kind, Name: name, Key: text(c.Before, "hash"), Revoked: true})

@@ -266,6 +266,7 @@ func userFields(u *store.SIPUser) fields {
 		{"pbx_trust_udp", &u.PBX.TrustUDP},
 		{"pbx_channels", &u.PBX.Channels},
 		{"pbx_fallback", &u.PBX.Fallback},
+		{"devices", &u.Devices},
 	}
 }
 
@@ -299,6 +300,9 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 		accounts := (&where{args: w.args}).accountScope(sc, isAccount)
 		w.args = accounts.args
 		w.is("account_id IN (SELECT id FROM account" + accounts.text() + ")")
+	}
+	if p.WithDevices {
+		w.is("devices <> ''")
 	}
 	w.search(p.Search, sc, "sip_user",
 		searched{texts: []string{"username", "name", "extension", "email"}, numbers: []string{"number"}, owner: accounts})

@@ -57,6 +57,7 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 	if err := p.checkUser(old, &u); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
+	u.Devices = p.keptDevices(old, u)
 	p.users.put(u)
 	p.changed(ctx, old, u)
 	return nil
@@ -80,6 +81,7 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 		return failed(err, "rename SIP user %q", username)
 	}
 	p.users.set(key{u.Realm, username}, nil)
+	u.Devices = p.keptDevices(old, u)
 	p.users.put(u)
 	p.changed(ctx, old, u)
 	return nil
@@ -89,6 +91,19 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 func (p *userDraft) checkUser(old store.SIPUser, u *store.SIPUser) error {
 	return cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, *u), p.checkName(old, *u), p.pbxHosts.checkFree(old, *u),
 		p.claimExtension(old, u))
+}
+
+// keptDevices returns a changed user's devices. One customer's phones must not call at the cost of another. A new name voids their
+// credentials as it does the password, because the hashes cover the name.
+func (p *userDraft) keptDevices(old, u store.SIPUser) store.Devices {
+	switch {
+	case old.Devices == "":
+	case p.owned(old).CustomerID != p.owned(u).CustomerID:
+		return ""
+	case old.Username != u.Username:
+		return u.Devices.Revoke(func(store.DeviceTag) bool { return true })
+	}
+	return u.Devices
 }
 
 // deleteSIPUser is not part of store.Draft: only the Store uses it.

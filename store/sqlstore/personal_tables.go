@@ -179,7 +179,7 @@ var configurationTables = []personalTable{
 		erased: erasedColumns{names: "name, removed_name, calls_from, calls_to"}},
 	{kind: "SIP user", name: "sip_user", key: "realm, username", joins: "JOIN account a ON a.id = t.account_id",
 		customer: "a.customer_id", label: "t.username",
-		erased: erasedColumns{names: "username, name, number, email, pbx_fallback"}},
+		erased: erasedColumns{names: "username, name, number, email, pbx_fallback", texts: "devices"}},
 	{kind: "person", name: "person", customer: "t.customer_id", label: "t.name || t.employee_name", user: "t.id",
 		erased: erasedColumns{names: "name, employee_name, email, shared_email, subject"}},
 	{kind: "token or session", name: "api_token", customer: "t.customer_id", label: "t.name", user: "t.person_id",

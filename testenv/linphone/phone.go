@@ -35,6 +35,8 @@ type Options struct {
 	Colleague string
 	// Push has the parameters of RFC 8599 for its Contact, such as "pn-provider=fcm;pn-prid=1".
 	Push string
+	// SetupURL is that of its remote configuration, in place of a Registrar.
+	SetupURL string
 }
 
 // talkTime is the length of the audio that it sends.
@@ -100,6 +102,9 @@ func (o Options) configuration(port int) string {
 	}
 	if o.ICE {
 		lines = append(lines, "avpf=1", "[net]", "firewall_policy=ice")
+	}
+	if o.SetupURL != "" {
+		lines = append(lines, "[misc]", "config-uri="+o.SetupURL)
 	}
 	if o.Registrar != "" {
 		host, _, _ := strings.Cut(o.Registrar, ":")

@@ -21,6 +21,7 @@ type Tool struct {
 var (
 	SIPp         = Tool{"sipp", "sip-tester"}
 	Baresip      = Tool{"baresip", "baresip-core"}
+	QRReader     = Tool{"zbarimg", "zbar-tools"}
 	Linphone     = Tool{"linphonec", "linphone-cli"}
 	Flite        = Tool{"flite", "flite"}
 	Espeak       = Tool{"espeak-ng", "espeak-ng"}

@@ -17,6 +17,7 @@
 //	words.js    dates, durations, numbers, money
 //	brand.js    the name, logo and colour of the operator or a customer
 //	icons.js    icons
+//	qrcode.js   QR codes
 //	api.js      the API: get, post, put, edit, remove, all
 //	socket.js   the API's WebSocket for commands and events, which the switchboard uses instead
 //	style.css   colours, typography and component styles

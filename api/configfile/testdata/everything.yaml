@@ -171,6 +171,9 @@ customers:
         pbx-trust-udp: true
         pbx-channels: 30
         pbx-fallback: "+491715550100"
+    devices:
+      - {name: Desk, sip-user: alice, vendor: yealink, time-zone: Europe/Oslo, keys: ["302", "*701=Park 1"]}
+      - {name: Mobile, sip-user: alice, vendor: linphone}
     applications:
       - {name: Greeter, account: acme-1, script: {file: scripts/acme-greeter.yaml}}
       - name: Remote

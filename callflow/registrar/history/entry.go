@@ -31,6 +31,7 @@ const (
 	LockedOut     Reason = "locked-out"
 	CallRule      Reason = "call-rule"
 	SessionEnded  Reason = "session-ended"
+	DeviceRevoked Reason = "device-revoked"
 	Malformed     Reason = "malformed"
 	OutOfOrder    Reason = "out-of-order"
 	Push          Reason = "push"
@@ -44,6 +45,7 @@ var reasonTexts = map[Reason]string{
 	LockedOut:     "The phone is locked out after too many wrong passwords.",
 	CallRule:      "No call rule admits this address and transport.",
 	SessionEnded:  "The web phone's session has ended. Sign in again.",
+	DeviceRevoked: "The device's credential is revoked or wrong. Give the phone a new URL.",
 	Malformed:     "The phone's credentials are malformed.",
 	OutOfOrder:    "A later request of this phone has arrived first.",
 	Push:          "The app's push provider or its expiry time is not supported.",

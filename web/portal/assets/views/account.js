@@ -1,7 +1,8 @@
 import { get, post, put, remove, path } from '../api.js';
-import { h, s, button, table, time } from '../dom.js';
+import { h, button, table, time } from '../dom.js';
 import { head, panel, facts } from '../parts.js';
 import { ask, dialog, toast } from '../dialogs.js';
+import { qrCode } from '../qrcode.js';
 import { provider, goTo } from './signin.js';
 
 export const every = 0;
@@ -56,7 +57,7 @@ async function withCodes() {
   let codes;
   const done = await dialog('Use an authenticator', [
     h('p', null, 'Scan this with an authenticator app, or ', h('a', { href: made.url }, 'open it on this device'), '. Then type the code that it shows.'),
-    picture(made.qr),
+    qrCode(made.qr, 'QR code of the secret below'),
     h('p', null, 'Without a camera, type ', h('code', null, made.secret)),
     field('code', 'Code', { autocomplete: 'one-time-code', inputmode: 'numeric' }), password()], 'Use it', false,
   async given => { ({ codes } = await put('/session/authenticator', { secret: made.secret, code: given.get('code'), password: given.get('password') })); });
@@ -77,11 +78,4 @@ async function disconnect(name) {
   if (!await ask('Sign in with your password only?', 'Your other sessions will end.', 'Disconnect', true)) return false;
   await remove('/session/identity');
   toast(`You do not sign in with ${name ?? 'the provider'} any more.`);
-}
-
-/** picture draws a QR code, with the white edge that cameras need. */
-function picture(rows) {
-  const size = rows.length + 8, black = rows.flatMap((row, y) => [...row].map((c, x) => c === '1' ? `M${x + 4} ${y + 4}h1v1h-1z` : '')).join('');
-  return s('svg', { viewBox: `0 0 ${size} ${size}`, width: 220, height: 220, role: 'img', 'aria-label': 'QR code of the secret below' },
-    s('path', { d: `M0 0h${size}v${size}h-${size}z`, fill: '#fff' }), s('path', { d: black, fill: '#000', 'shape-rendering': 'crispEdges' }));
 }

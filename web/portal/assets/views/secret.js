@@ -7,8 +7,10 @@ import { copy } from '../parts.js';
  * @param {string} title
  * @param {string} use a sentence that says what to do with it
  * @param {string} secret
+ * @param {unknown} [picture] of the secret
  */
-export const showSecret = (title, use, secret) => dialog(title, [
+export const showSecret = (title, use, secret, picture) => dialog(title, [
   h('p', null, use, ' Copy it now: it cannot be shown again.'),
+  picture,
   h('p', { class: 'secret' }, h('code', null, secret), copy(secret, 'the secret')),
 ], 'Done');

@@ -7,6 +7,7 @@ import { facts, head, link, panel } from '../parts.js';
 import { telephone } from '../words.js';
 import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from './forwarding.js';
 import { createCallLink } from './office/calllinks.js';
+import { devicesPanel } from './office/devices.js';
 import { backTo, customerOf, emptyList, isOperator, mayChange, officeTabs, opensNewForm, tabs, titleFor } from './office/frame.js';
 import { addUser, editUser, removeUser, resetPassword, userPage, userPath } from './office/userform.js';
 import { drawUnknownNames, registrationsPanel } from './registrations.js';
@@ -20,6 +21,7 @@ import { drawUnknownNames, registrationsPanel } from './registrations.js';
  * @property {Record<string, string | boolean>} [forwarding]
  * @property {{speedDials: Record<string, string>}} [dials]
  * @property {import('./registrations.js').History} [registrations]
+ * @property {{items: import('./office/devices.js').Device[]}} [devices]
  */
 
 export const every = 3000;
@@ -45,10 +47,10 @@ async function loadUser(username, realm) {
   const setting = (/** @type {string} */ name) => get(path('sip-users', username, name)).catch(error => {
     if (error.status !== 404) throw error;
   });
-  const [user, forwarding, dials, registrations] = await Promise.all([
-    get(userPath({ username, realm })), setting('forwarding'), setting('speed-dials'), setting('registrations'),
+  const [user, forwarding, dials, registrations, devices] = await Promise.all([
+    get(userPath({ username, realm })), setting('forwarding'), setting('speed-dials'), setting('registrations'), setting('devices'),
   ]);
-  return { user, forwarding, dials, registrations };
+  return { user, forwarding, dials, registrations, devices };
 }
 
 /** @param {List | Detail | Unknown} data */
@@ -112,7 +114,7 @@ const phoneColumns = [
 ];
 
 /** @param {Detail} detail */
-function drawUser({ user, forwarding, dials, registrations }) {
+function drawUser({ user, forwarding, dials, registrations, devices }) {
   const { username } = user;
   const actions = (/** @type {unknown[]} */ ...buttons) => mayChange() && h('div', { class: 'actions' }, buttons);
   return [
@@ -131,9 +133,10 @@ function drawUser({ user, forwarding, dials, registrations }) {
     ])),
     user.pbx && pbxPanel(user),
     panel('Phones',
-      table('', phoneColumns, user.phones ?? [], ['No phone is registered. Enter the phone settings in a desk phone, or sign in to the ',
+      table('', phoneColumns, user.phones ?? [], ['No phone is registered. Add a device, enter the settings in a phone by hand, or sign in to the ',
         h('a', { href: '/phone/', target: '_blank' }, 'web phone'), '.']),
       actions(button('Reset password', () => resetPassword(user)))),
+    devices && devicesPanel(user, devices.items),
     registrations && registrationsPanel(registrations),
     forwarding && panel('Forwarding',
       facts([...conditions.map(([name, label]) => [label, forwarding[name] || 'Off']),

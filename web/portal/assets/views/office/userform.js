@@ -32,7 +32,7 @@ import { showPhoneSettings } from './secrets.js';
  * @property {Phone[]} [phones]
  */
 
-/** @typedef {{agent?: string, source: string, transport: string, push?: string, until: string}} Phone */
+/** @typedef {{agent?: string, source: string, transport: string, push?: string, device?: string, until: string}} Phone */
 
 /** @type {(user: {username: string, realm?: string}, ...parts: string[]) => string} a user's address in the API */
 export const userPath = (user, ...parts) => path('sip-users', user.username, ...parts) + '?realm=' + encodeURIComponent(user.realm ?? '');
