@@ -184,6 +184,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.config.Mailboxes = mailbox.New(mailbox.Config{
 		State: f.config.OfficeState, Clips: &clips.Store{Dir: t.TempDir()}, Clock: f.clock, Logger: hclog.NewNullLogger(),
 	})
+	f.config.Phones.DeviceOrigin = "https://pbx.example"
 	f.config.Phones.Push = sqlstore.NewPushGateways(f.store, store.MaxPushGateways)
 	f.config.Recordings = f.recordingServices(t.TempDir())
 	f.config.PersonalData = f.personalData()

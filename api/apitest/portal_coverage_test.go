@@ -95,7 +95,7 @@ var withoutAPage = map[string]string{
 	"for files in git":      "export-configuration apply-configuration",
 	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
-		get-site get-capture list-ad-hoc-conferences`,
+		get-site get-capture list-devices list-ad-hoc-conferences`,
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",

@@ -86,7 +86,8 @@ func nodeOn(t testing.TB, s *sqlstore.Store) *node {
 	country, err := telephone.In("DE")
 	n.must(err)
 	n.config = backend.Config{
-		Store: s, Copy: s, Database: backend.NewDatabase(s.Ping, n.clock), Ledger: billing.NewLedger(s, n.clock), Journal: auditToStore{store: s},
+		Phones: backend.PhoneServices{DeviceOrigin: "https://pbx.example"},
+		Store:  s, Copy: s, Database: backend.NewDatabase(s.Ping, n.clock), Ledger: billing.NewLedger(s, n.clock), Journal: auditToStore{store: s},
 		Trunks: trunk.NewRouteTable(s, n.clock), Carriers: trunk.NewCarrierHealth(nil, nil, nil, n.clock, logger),
 		Cluster:     backend.NewStandalone(func() v1.Node { return v1.Node{Site: place.Site, Node: place.Node} }, nil, nil, nil),
 		OfficeState: state, Groups: groups.New(state, activity.NewBoard(place, n.clock), n.clock),
