@@ -194,7 +194,7 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 
 // ServeReplaces handles a new call that is to take the place of another.
 func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) {
-	if !transfer.ServeOwnLeg(ctx, e.Node, in) {
+	if !e.Transfers.ServeOwnLeg(ctx, in) {
 		e.serveCall(ctx, in, e.enter)
 	}
 }

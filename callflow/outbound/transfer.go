@@ -69,7 +69,7 @@ func (d *Dialer) transferee(
 		user, _ := d.config.Directory.User(ctx, id.User)
 		id.Name, id.Outside = user.Name, user.Number
 	}
-	if t.Replaces.URI != "" && to.Kind == dialplan.SIPHost {
+	if t.Replaces.URI != "" && (to.Kind == dialplan.SIPHost || to.User.PBX.Enabled) {
 		id.Headers = append(slices.Clone(id.Headers), store.Header{Name: identity.Replaces, Value: t.Replaces.Dialog})
 	}
 	if t.User != "" && !t.Recall {

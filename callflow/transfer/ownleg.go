@@ -9,25 +9,36 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// ServeOwnLeg lets a trusted network, or a SIP host that we have called, continue its answered call in a new dialog, as a PBX does
+// ServeOwnLeg lets a trusted network, a PBX, or a SIP host that we have called, continue its answered call in a new dialog, as
 // after a transfer of its own. The call keeps its record and its charge. It returns false for any other INVITE.
-func ServeOwnLeg(ctx context.Context, node *call.Node, in *signaling.Invite) (served bool) {
+func (s *Service) ServeOwnLeg(ctx context.Context, in *signaling.Invite) (served bool) {
 	named, _ := in.Replaces()
 	old := in.Replaced()
 	if old == nil || named.EarlyOnly || !isSameWay(old.Flow(), in.Flow()) {
 		return false
 	}
-	c := node.Calls.Find(func(c *call.Call) bool { return c.Leg.Dialog() == old })
+	c := s.node.Calls.Find(func(c *call.Call) bool { return c.Leg.Dialog() == old })
 	if c == nil {
 		return false
 	}
 	_ = c.InTurn(func() error { // a call that has ended is refused like one that never was
-		if served = c.Answered() && c.Party.User == "" && (c.Party.Trusted || c.Outgoing()); served {
+		isHost := c.Party.User == "" && (c.Party.Trusted || c.Outgoing())
+		if served = c.Answered() && (isHost || s.isPBX(c.Party.User)); served {
 			replaceLeg(ctx, c, in, old)
 		}
 		return nil
 	})
 	return served
+}
+
+func (s *Service) isPBX(username string) bool {
+	if username == "" {
+		return false
+	}
+	ctx, cancel := s.node.StoreContext(context.Background())
+	defer cancel()
+	user, _ := s.directory.CurrentUser(ctx, username)
+	return user.PBX.Enabled
 }
 
 // isSameWay keeps others from taking a call by its tags, and an encrypted call from becoming plain.

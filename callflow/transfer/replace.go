@@ -71,9 +71,13 @@ func (s *Service) replaceAnywhere(r Replacement) Replaced {
 // names a call of its own like that.
 func (s *Service) isAtHost(ctx context.Context, bridge conference.Spec, a *conference.Attempt, to signaling.Contact) bool {
 	uri, _, _ := strings.Cut(to.URI, "?")
+	atPBX := s.isPBX(a.User)
+	if atPBX { // its URI names an extension that only the PBX can reach
+		uri = s.directory.AddressOf(a.User)
+	}
 	a.Replaces = roster.ForeignCall{URI: uri, Dialog: to.Replaces.Header()}
 	target, err := s.dialer.Check(ctx, outbound.TransferInvitation(bridge, *a))
-	return err == nil && target.Kind == dialplan.SIPHost
+	return err == nil && (atPBX || target.Kind == dialplan.SIPHost)
 }
 
 // Replace ends a call of this node in favour of a transferee, unless it returns a refusal.

@@ -23,6 +23,7 @@ func TestPBXTrunks(t *testing.T) {
 		"caller IDs": screenCallerIDs, "second address": trySecondAddress, "fallback": fallBackFromPBX, "channels": limitChannels,
 		"emergency": callEmergencyFromPBX, "fax": faxWithPBX, "transfer": transferFromPBX, "two customers": keepPBXsApart,
 		"forged datagram": challengeDatagrams, "carriers": keepPBXsFromCarriers, "bulk registration": registerInBulk,
+		"transfer inside": transferInsidePBX, "domain": usePBXInDomain,
 	}, "--country", "DE")
 }
 
@@ -277,6 +278,31 @@ func transferFromPBX(w *world) {
 	w.must(w.transfers(far, target.name, target).AwaitTone(w.ctx, outsideTone, 200*time.Millisecond))
 	w.hangUp(near)
 	f.pays(f.account, "0.30")
+}
+
+func transferInsidePBX(w *world) {
+	f, out := w.firm(), w.outsider()
+	x, extension := f.pbx(), f.exchange()
+	near, far := out.calls(x.block+"01", x.party)
+	inside, _ := x.via(extension.phone.Local()).calls("102", extension.party)
+	var next *caller.Call
+	w.during(func() error { return far.TransferTo(w.ctx, inside) }, func() { next = x.answer() })
+	if !strings.Contains(next.Invite(), "Replaces: "+inside.ID()) {
+		w.Errorf("the PBX gets:\n%s", next.Invite())
+	}
+	w.talk(next, near)
+	w.talk(x.as("103", "Replaces: "+next.Replaces()).dial("any"), near)
+	w.ended(next)
+}
+
+func usePBXInDomain(w *world) {
+	f, out := w.firm(), w.outsider()
+	x, domain := f.pbx(), strings.ToLower(f.name)+".example.com"
+	w.send("", "PATCH /customers/"+f.id, `{"domain":%q}`, domain)
+	w.send("", "PATCH /sip-users/"+x.name, `{"username":"trunk@%s","password":%q}`, domain, password)
+	x.awaitKnown()
+	x.isCalled(out, x.block+"21")
+	x.as(x.block+"22").presents(out, x.block+"22")
 }
 
 func (x *exchange) cannotHave(field, address, because string) {

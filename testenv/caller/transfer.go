@@ -17,10 +17,14 @@ func (c *Call) Transfer(ctx context.Context, number string) error { return c.ref
 
 // TransferTo is Transfer with consultation (RFC 5589 section 7): the other parties of both calls are connected.
 func (c *Call) TransferTo(ctx context.Context, other *Call) error {
-	other.mu.Lock()
-	replaces := fmt.Sprintf("%s;to-tag=%s;from-tag=%s", other.id, other.remoteTag, other.tag)
-	other.mu.Unlock()
-	return c.refer(ctx, other.Peer(), "?Replaces="+url.QueryEscape(replaces))
+	return c.refer(ctx, other.Peer(), "?Replaces="+url.QueryEscape(other.Replaces()))
+}
+
+// Replaces returns the value of the header by which the peer finds this call (RFC 3891).
+func (c *Call) Replaces() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return fmt.Sprintf("%s;to-tag=%s;from-tag=%s", c.id, c.remoteTag, c.tag)
 }
 
 func (c *Call) refer(ctx context.Context, number, headers string) error {
