@@ -65,7 +65,7 @@ func (s *session) open(e sqlstore.Excerpt) (err error) {
 func onStage(c backend.Config, stage *sqlstore.Stage) backend.Config {
 	c.Store, c.Copy, c.Coherence = stage, stage, nil
 	c.Database = backend.NewDatabase(stage.Ping, c.Clock)
-	c.Phones = backend.PhoneServices{Push: sqlstore.NewPushGateways(stage.Store, store.MaxPushGateways)}
+	c.Phones = backend.PhoneServices{Push: sqlstore.NewPushGateways(stage.Store, store.MaxPushGateways), DeviceOrigin: c.Phones.DeviceOrigin}
 	c.Trunks = trunk.NewRouteTable(stage, c.Clock)
 	c.Inviter = stagedDialPlan{c.Inviter, outbound.NewPlanner(stage, c.Trunks, c.Realm, c.Country)}
 	return c

@@ -46,10 +46,10 @@ func Start(t testing.TB, example, upstream string) string {
 	selfsigned.Write(t, cert, key, time.Now().AddDate(1, 0, 0))
 	for theirs, ours := range map[string]string{"listen 443 ": "listen " + address + " ", "listen [::]:443 ssl;": "",
 		"http://127.0.0.1:8080;": upstream + ";", "/etc/conclave/tls.crt": cert, "/etc/conclave/tls.key": key} {
-		if strings.Count(site, theirs) != 1 {
-			t.Fatalf("%s must have %q once", example, theirs)
+		if !strings.Contains(site, theirs) {
+			t.Fatalf("%s must have %q", example, theirs)
 		}
-		site = strings.Replace(site, theirs, ours, 1)
+		site = strings.ReplaceAll(site, theirs, ours)
 	}
 	for name, content := range map[string]string{"nginx.conf": outer, "conclave.conf": site} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
