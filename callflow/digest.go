@@ -22,34 +22,43 @@ type digestResult struct {
 	malformed bool
 	wrong     bool // the password, or the user is locked out
 	void      bool // a ticket that does not hold
+	revoked   bool // likewise, the credential of a device
 	detail    string
 	ruling    screening.Ruling
 	challenge []signaling.Header
 }
 
-func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrusted bool) (digestResult, error) {
+func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r screening.Request, fromTrusted bool) (digestResult, error) {
 	a := &e.admission
+	challenger := a.Challenger.In(e.queryDomain(ctx, from))
 	var verdict screening.Verdict
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) bool {
-		verdict, err = a.Challenger.Verify(ctx, r, e.Directory)
-		return err == nil && (verdict.Outcome == screening.Wrong || verdict.Outcome == screening.Void)
+		verdict, err = challenger.Verify(ctx, r, e.Directory)
+		return err == nil && verdict.Outcome.Refuses()
 	})
 	if err != nil {
 		return digestResult{}, err
 	}
-	return e.judgeDigest(verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
+	return e.judgeDigest(challenger, verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
 }
 
-// judgeDigest treats all credentials of a user who is locked out as wrong.
-func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
+// judgeDigest treats all credentials of a user who is locked out as wrong, except those of its devices. They cannot be guessed,
+// and must keep working beside a phone that retries an old password.
+func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict, login screening.Guesser, source netip.Addr) digestResult {
 	a := &e.admission
 	d, stale := digestResult{username: verdict.Username, detail: verdict.Outcome.String()}, false
 	switch verdict.Outcome {
+	case screening.Missing:
+		stale = verdict.OtherRealm // or the phone would take a second challenge for a wrong password
 	case screening.Stale:
 		// Only correct credentials are reported as stale when they are replayed, and a user who is locked out must not learn that.
 		stale = verdict.Username == "" || !a.Guard.Locked(login)
 	case screening.Accepted, screening.Wrong:
+		if verdict.User.ByDevice != "" {
+			d.accepted, d.user = true, verdict.User
+			return d
+		}
 		if d.ruling = a.Guard.Judge(login, verdict.Outcome == screening.Accepted); d.ruling.Accepted {
 			d.accepted, d.user = true, verdict.User
 			return d
@@ -63,11 +72,13 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 		}
 	case screening.Void:
 		d.void = true
+	case screening.Revoked:
+		d.revoked = true
 	case screening.Malformed:
 		d.malformed = true
 		return d
 	}
-	for _, value := range a.Challenger.Challenges(source, stale) {
+	for _, value := range by.Challenges(source, stale) {
 		d.challenge = append(d.challenge, signaling.Header{Name: "WWW-Authenticate", Value: value})
 	}
 	return d
@@ -79,16 +90,12 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	if len(r.Authorization) > 0 {
 		c.AnswersChallenge()
 	}
-	d, err := e.checkDigest(ctx, r, fromTrusted)
+	d, err := e.checkDigest(ctx, in.Origin, r, fromTrusted)
 	switch {
 	case err != nil:
 		return c.StoreFailed("digest", err)
 	case d.accepted, d.ruling.Ignored && store.IsUrgent(ctx) && e.Emergency.PassesLockout(d.username, in) && d.user.Username != "":
-		c.Party.User, c.Party.Name, c.Party.Outside = d.username, cmp.Or(d.user.Name, c.Party.Name), d.user.Number
-		c.SetLogin(d.user)
-		if contacts := in.Header("Contact"); len(contacts) > 0 {
-			c.Party.Contact = strings.Clone(contacts[0]) // a substring would retain the whole message
-		}
+		e.signIn(ctx, c, in, d.user)
 		c.Step("digest", call.OK, d.username)
 		return nil
 	case d.malformed:
@@ -96,6 +103,18 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	}
 	d.ruling.Log(c.Log(), "passwords", "user", call.Readable(d.username), "source", r.Source)
 	return &call.Rejection{Status: 401, Step: "digest", Detail: d.detail, Headers: d.challenge, Challenge: !d.wrong}
+}
+
+// signIn makes a call that of a user who has proved its identity.
+func (e *Engine) signIn(ctx context.Context, c *call.Call, in *signaling.Invite, user store.SIPUser) {
+	c.Party.User, c.Party.Name, c.Party.Outside = user.Username, cmp.Or(user.Name, c.Party.Name), user.Number
+	c.SetLogin(user)
+	if contacts := in.Header("Contact"); len(contacts) > 0 {
+		c.Party.Contact = strings.Clone(contacts[0]) // a substring would retain the whole message
+	}
+	if user.PBX.Enabled {
+		e.PBXs.Identify(ctx, c, in, user)
+	}
 }
 
 // Login authenticates a request other than INVITE. Any rule that admits calls admits it, but it always needs a password.
@@ -119,7 +138,7 @@ func (e *Engine) login(ctx context.Context, from signaling.Origin, method, calle
 		return digestResult{}, &signaling.Rejection{Status: 403}
 	}
 	r := digestRequest(from, method)
-	d, err := e.checkDigest(ctx, r, screening.FromTrusted(rules, caller))
+	d, err := e.checkDigest(ctx, from, r, screening.FromTrusted(rules, caller))
 	if err != nil {
 		return digestResult{}, unavailable
 	}

@@ -52,8 +52,10 @@ func (n *Node) phoneServices() backend.PhoneServices {
 	if n.cluster != nil {
 		finder.Others = n.cluster.Registrars().Histories
 	}
-	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder,
-		Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}
+	return backend.PhoneServices{Registrar: n.calls.Registrar, History: finder, DeviceOrigin: n.deviceOrigin(),
+		CertifiedName: n.config.Web.Certificate.Domain,
+		UsersByHost:   func() map[string][]string { return n.calls.Registrar.Bindings.UsersByHost(n.clock.Now()) },
+		Push:          sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)}
 }
 
 // loadRegistrations brings back those of the node's last run. Without them it still starts, because phones register again.

@@ -16,6 +16,8 @@ type Customer struct {
 	BlockedBy Blocker `json:",omitzero"`
 	// RemovedAt is the time of removal, or zero. Removal frees the name.
 	RemovedAt time.Time `json:",omitzero"`
+	// Domain is the customer's own SIP domain, or empty. It is unique, and removal frees it.
+	Domain string `json:",omitzero"`
 }
 
 // Application is the call handler of an access number.
@@ -123,7 +125,7 @@ func (r CallRule) MatchSource(addr netip.Addr) bool {
 // SIPUser may call by digest authentication (RFC 3261 section 22, RFC 8760).
 // Passwords are not kept, only their hashes with name and realm (HA1).
 type SIPUser struct {
-	Username  string // unique within Realm
+	Username  string // unique within Realm; see QualifiedName
 	Realm     string
 	AccountID AccountID
 	HA1MD5    string // hex
@@ -147,6 +149,12 @@ type SIPUser struct {
 	VoiceMail Switch `json:",omitzero"`
 	// Email is the address of the person whose phone this is, or empty.
 	Email string `json:",omitzero"`
+	// PBX makes the user the trunk of a PBX.
+	PBX PBX `json:",omitzero"`
+	// Devices are the phones that set themselves up.
+	Devices Devices `json:",omitzero"`
+	// ByDevice is set, and not stored, if a request has logged in with a device's credential in place of the user's password.
+	ByDevice DeviceTag `json:"-"`
 }
 
 // Key names the user's mailbox and other state within its customer.
@@ -204,4 +212,6 @@ type Page struct {
 	Removed bool `json:"Removed,omitzero"`
 	// Search narrows the lists of named objects, conferences, recordings and transcripts. It is not sent to other nodes.
 	Search Search `json:"-"`
+	// WithDevices lists only the SIP users that have devices. It is not sent to other nodes.
+	WithDevices bool `json:"-"`
 }

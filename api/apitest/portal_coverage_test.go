@@ -73,7 +73,7 @@ var portalModules = map[string]string{
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
 	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations list-unknown-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
-		list-call-links revoke-call-link revoke-call-links`,
+		list-call-links revoke-call-link revoke-call-links list-user-devices add-device edit-device reset-device remove-device`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,
@@ -95,7 +95,7 @@ var withoutAPage = map[string]string{
 	"for files in git":      "export-configuration apply-configuration",
 	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
-		get-site get-capture list-ad-hoc-conferences`,
+		get-site get-capture list-devices list-ad-hoc-conferences`,
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",

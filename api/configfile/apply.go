@@ -51,6 +51,7 @@ func (s *session) excerptFor(p plan) (e sqlstore.Excerpt, err error) {
 		Logos:       p.has(inCluster|inCustomer, brandingKey),
 		Accounts:    each(accountsKey, "name"),
 		Emails:      each(peopleKey, "email"),
+		Domains:     slices.DeleteFunc(each(customersKey, "domain"), func(domain string) bool { return domain == "" }),
 	}
 	if p.has(inCluster, tariffsKey) {
 		e.RatesAfter = s.now
@@ -64,6 +65,7 @@ func (s *session) excerptFor(p plan) (e sqlstore.Excerpt, err error) {
 	}
 	for _, user := range p.entries[s.kinds.find(usersKey, inCustomer)] {
 		e.Users = append(e.Users, s.userKey(user.given))
+		e.PBXHosts = append(e.PBXHosts, pbxHosts(user.given)...)
 	}
 	e.Customers, err = s.findCustomers(each(customersKey, "name"))
 	return e, err

@@ -27,6 +27,7 @@ func userKind() *kind {
 		list: "list-sip-users", add: "put-sip-user", edit: "edit-sip-user", remove: "remove-sip-user", generated: "password",
 		traits: map[string]traits{
 			"account": payer, "password": {matches: hasPassword}, "name": named,
+			"pbx-address": {tidy: tidyPBXAddress}, "pbx-second-address": {tidy: tidyPBXAddress},
 			"realm": {tidy: func(s *session, _ values, text string) string {
 				if text == s.config.Realm {
 					return ""
@@ -54,6 +55,24 @@ func userKind() *kind {
 	})
 }
 
+// tidyPBXAddress leaves a malformed address for the API to refuse.
+func tidyPBXAddress(_ *session, _ values, text string) string {
+	if a, err := store.ParsePBXAddress(text); err == nil {
+		return a.String()
+	}
+	return text
+}
+
+// pbxHosts returns those of a user's well-formed addresses.
+func pbxHosts(user values) (hosts []string) {
+	for _, key := range []string{"pbx-address", "pbx-second-address"} {
+		if a, _ := store.ParsePBXAddress(user.text(key)); a.Host != "" {
+			hosts = append(hosts, a.Host)
+		}
+	}
+	return hosts
+}
+
 // userKey returns a user that has only its address.
 func (s *session) userKey(v values) store.SIPUser {
 	return store.SIPUser{Username: v.text("username"), Realm: cmp.Or(v.text("realm"), s.config.Realm)}
@@ -62,7 +81,7 @@ func (s *session) userKey(v values) store.SIPUser {
 // hasPassword tells nothing to a caller who may not set passwords, because it could try them out.
 func hasPassword(s *session, e *entry, password string) bool {
 	u := s.userKey(e.object.values)
-	_, hash := screening.HA1(u.Username, u.Realm, password)
+	_, hash := screening.HA1(u.LocalName(), u.DigestRealm(), password)
 	return s.caller.Administers() && e.object.stored == hash
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/conferences"
 	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -21,10 +22,13 @@ type Draft struct {
 	Rescheduled []store.Room      // whose schedules have changed
 	Limited     []store.AccountID // whose credit limits are lower
 	renamed     []Renaming
+	domains     domainChecks
 }
 
 type editSettings struct {
 	Place            store.Place
+	Cluster          backend.Cluster
+	Network          pbx.Network
 	Country          telephone.Country
 	Realm            string
 	PhoneServer      string
@@ -37,6 +41,7 @@ type editSettings struct {
 type Drafter struct {
 	store       backend.Drafts
 	settings    editSettings
+	domains     domainChecks
 	control     conferences.Control
 	leases      backend.Leases
 	officeState *officestate.State
@@ -44,18 +49,20 @@ type Drafter struct {
 
 func New(s *rest.Server) Drafter {
 	settings := editSettings{
-		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer,
+		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer, Cluster: s.Cluster, Network: s.Store,
 		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now,
 	}
-	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState}
+	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState,
+		domains: newDomainChecks(s)}
 }
 
 // Run calls edit several times, so edit must have no effect outside its draft. Conferences, leases and the office state learn of the
 // changes after the save.
 func (r Drafter) Run(ctx context.Context, edit func(context.Context, *Draft) error) error {
 	var last *Draft
+	domains := r.domains.forRequest()
 	err := r.store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
-		last = &Draft{Draft: d, editSettings: r.settings}
+		last = &Draft{Draft: d, editSettings: r.settings, domains: domains}
 		return edit(ctx, last)
 	})
 	if err != nil {

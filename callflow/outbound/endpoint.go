@@ -61,7 +61,7 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 		r.Headers = append(r.Headers, signaling.Header{Name: "P-Asserted-Identity", Value: asserted})
 	}
 	if a.in.forked.phone != nil { // its Contact may be long, and says nothing about the call
-		uri = uriOf(a.in.forked.phone.User)
+		uri = uriOf(store.LocalName(a.in.forked.phone.User))
 	}
 	r.Headers = append(r.Headers, call.SIPHeaders(shown.SIPHeaders(uriOf, uri))...)
 	return r
@@ -84,6 +84,9 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		}
 		defer release()
 	}
+	if a.pbx != nil {
+		return a.ringPBX(ctx)
+	}
 	if a.dialer.config.Registrar.IsStale(*phone) {
 		c.Row.Cause = store.CauseError
 		c.Step("telephone", string(trunk.Failed), "the app sleeps")
@@ -93,7 +96,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	defer stop()
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)
 	r := a.request(phone.URI)
-	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
+	r.To, r.Flow, r.Path = phone.Party(phone.Flow.Local.String()), &phone.Flow, phone.Path
 	if phone.Push != nil {
 		ctx, stop = a.withWakeTimeout(ctx)
 		defer stop()
@@ -104,12 +107,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	if !phone.Flow.WebSocket() {
 		a.dialer.config.Video.Offer(c, a.in.Room.Forward.VideoCodecs)
 	}
-	err := a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
-	if errors.Is(err, signaling.ErrTransport) && registrar.MayReconnect(ctx, r) {
-		r.Flow = nil
-		err = a.offerProfiles(ctx, r, phoneProfiles(phone.Flow))
-	}
-	if err != nil {
+	if err := a.dialContact(ctx, r, phone.Flow); err != nil {
 		outcome, status, reason := trunk.OutcomeOf(err)
 		c.Row.SIPStatus, c.Row.Cause = status, CauseOf(outcome)
 		c.Step("telephone", string(outcome), phone.Flow.Remote.String()+": "+reason)
@@ -117,11 +115,27 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
+	return a.phoneAnswered(ctx, phone.Flow)
+}
+
+// dialContact calls a phone or a PBX, by a new connection if that of its registration has closed.
+func (a *attempt) dialContact(ctx context.Context, r signaling.DialRequest, flow signaling.Flow) error {
+	err := a.offerProfiles(ctx, r, phoneProfiles(flow))
+	if errors.Is(err, signaling.ErrTransport) && r.Flow != nil && registrar.MayReconnect(ctx, r) {
+		r.Flow = nil
+		err = a.offerProfiles(ctx, r, phoneProfiles(flow))
+	}
+	return err
+}
+
+// phoneAnswered reports whether an answer is the first of its fork.
+func (a *attempt) phoneAnswered(ctx context.Context, flow signaling.Flow) bool {
+	c := a.call
 	c.ShowLifted()
 	if !a.winsFork() {
 		return false
 	}
-	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)
+	a.dialer.config.Registrar.Track(c, a.in.forked.phone.User, flow)
 	a.endpointAnswered(ctx)
 	return true
 }

@@ -47,6 +47,8 @@ func (f facts) Country() telephone.Country { return f.node.Country }
 
 func (f facts) Realm() string { return f.config.Directory.Realm }
 
+func (f facts) Domain(c store.CustomerID) string { return f.config.Directory.DomainOf(f.ctx, c) }
+
 func (f facts) AccessNumber(n telephone.Number) (store.AccessNumber, error) {
 	own, err := f.node.Billing.AuthorizeNumber(f.ctx, n)
 	if errors.Is(err, billing.ErrUnknownNumber) {
@@ -120,7 +122,7 @@ func (f officeFacts) LastDialled(u store.SIPUser) string {
 // NoteDialled remembers the target of a phone's call for redial, unless it is a feature.
 func (d *Dialer) NoteDialled(r dialplan.Request, t dialplan.Target) {
 	to := t.Dialable(r.To.String())
-	if d.SpeedDials == nil || r.Actor.User == nil || t.IsFeature() || len(to) > store.MaxDestination {
+	if d.SpeedDials == nil || r.Actor.User == nil || r.Actor.User.PBX.Enabled || t.IsFeature() || len(to) > store.MaxDestination {
 		return
 	}
 	if err := d.SpeedDials.SetLast(r.Customer, *r.Actor.User, to, d.node.Clock.Now()); err != nil {

@@ -28,6 +28,15 @@ const ForwardedCallerID Feature = "a caller ID for forwarded calls"
 // Protection keeps usage records and traces for the operator. An older node erases and prunes them regardless.
 const Protection Feature = "the protection period and legal holds"
 
+// SIPDomains are the customers' own. An older node challenges their users in its realm, and does not find them by their local names.
+const SIPDomains Feature = "SIP domains"
+
+// PBXTrunks are SIP users with the settings of a PBX. An older node takes them for phones.
+const PBXTrunks Feature = "PBX trunks"
+
+// Devices have credentials of their own. An older node counts those as wrong passwords, and locks their network out.
+const Devices Feature = "devices"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -39,6 +48,9 @@ const StandbySubscriptions Feature = "subscriptions at a standby site"
 var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
+	SIPDomains:        14,
+	PBXTrunks:         14,
+	Devices:           14,
 	Protection:        14,
 	PackedTraces:      14,
 

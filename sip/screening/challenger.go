@@ -45,6 +45,7 @@ func DefaultChallengerConfig(realm string) ChallengerConfig {
 // notice.
 type Challenger struct {
 	config ChallengerConfig
+	domain string // see In
 	key    *nonceKey
 	counts *counts
 	clock  clockwork.Clock
@@ -84,7 +85,7 @@ func (c *Challenger) Challenges(source netip.Addr, stale bool) []string {
 	}
 	values := make([]string, 0, len(c.config.Algorithms))
 	for _, name := range c.config.Algorithms {
-		values = append(values, `Digest realm="`+c.config.Realm+`", nonce="`+nonce+`", `+staleParam+"algorithm="+name+`, qop="auth"`)
+		values = append(values, `Digest realm="`+c.digestRealm()+`", nonce="`+nonce+`", `+staleParam+"algorithm="+name+`, qop="auth"`)
 	}
 	return values
 }
@@ -100,10 +101,15 @@ const (
 	Malformed                // not digest credentials that can be checked: 400
 	// Void is a ticket that does not hold: challenge. It cannot be guessed, so it must not lock its user's other phones out.
 	Void
+	// Revoked is the same for the credential of a device.
+	Revoked
 )
 
+// Refuses reports whether the credentials do not match the user, which a newer version of the user may change.
+func (o Outcome) Refuses() bool { return o == Wrong || o == Void || o == Revoked }
+
 func (o Outcome) String() string {
-	return [...]string{"missing", "accepted", "stale", "wrong", "malformed", "void ticket"}[o]
+	return [...]string{"missing", "accepted", "stale", "wrong", "malformed", "void ticket", "revoked device"}[o]
 }
 
 // Verdict is the result of Verify.
@@ -113,6 +119,8 @@ type Verdict struct {
 	// Username is the claimed name, for the guard and the trace. It is set if Accepted or Wrong, or if the password was right but the
 	// count reused. It is the caller's text, at most maxName bytes.
 	Username string
+	// OtherRealm is set with Missing if the credentials answer a challenge of ours for another realm.
+	OtherRealm bool
 }
 
 // Request holds the parts of a SIP request that Verify needs.
@@ -127,10 +135,11 @@ type Request struct {
 // unknown user get the same result for the same work. Wrong is returned only for a caller who has received a response at its source
 // address, so a forged address cannot lock its owner out.
 func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdict, error) {
-	given, outcome := parseCredentials(r.Authorization, c.config.Realm)
+	given, outcome := parseCredentials(r.Authorization, c.digestRealm())
 	if given == nil {
-		return Verdict{Outcome: outcome}, nil
+		return Verdict{Outcome: outcome, OtherRealm: outcome == Missing && c.hasOwnNonce(r)}, nil
 	}
+	given.Username = store.QualifiedName(given.Username, c.domain)
 	if !slices.Contains(c.config.Algorithms, given.algorithm.name) {
 		return Verdict{Outcome: Missing}, nil // the algorithm was not offered
 	}
@@ -155,6 +164,9 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	known := err == nil
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return Verdict{}, fmt.Errorf("digest: look up the user: %w", err)
+	}
+	if given.device != "" {
+		return c.verifyDevice(user, r.Method, given, id), nil
 	}
 	verdict := Verdict{Outcome: Wrong, Username: strings.Clone(given.Username)}
 	ha1 := given.algorithm.ha1(user)

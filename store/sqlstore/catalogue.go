@@ -16,6 +16,7 @@ func customerFields(c *store.Customer) fields {
 		{"name", &c.Name},
 		{"created_at", instant{&c.CreatedAt}},
 		{"blocked_by", &c.BlockedBy},
+		{"sip_domain", &c.Domain},
 	}
 }
 
@@ -255,6 +256,17 @@ func userFields(u *store.SIPUser) fields {
 		{"pickup_group", &u.PickupGroup},
 		{"voice_mail", &u.VoiceMail},
 		{"email", &u.Email},
+		{"pbx", &u.PBX.Enabled},
+		{"pbx_host", &u.PBX.Address.Host},
+		{"pbx_port", &u.PBX.Address.Port},
+		{"pbx_transport", &u.PBX.Address.Transport},
+		{"pbx_second_host", &u.PBX.Second.Host},
+		{"pbx_second_port", &u.PBX.Second.Port},
+		{"pbx_second_transport", &u.PBX.Second.Transport},
+		{"pbx_trust_udp", &u.PBX.TrustUDP},
+		{"pbx_channels", &u.PBX.Channels},
+		{"pbx_fallback", &u.PBX.Fallback},
+		{"devices", &u.Devices},
 	}
 }
 
@@ -281,13 +293,16 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 	if err != nil {
 		return nil, fmt.Errorf("list SIP users: %w", err)
 	}
-	username, realm, _ := strings.Cut(p.After, "@")
+	username, realm := store.SplitAddress(p.After)
 	w := where{args: []any{username, realm}}
 	w.is("(username, realm) > ($1, $2)")
 	if sc.CustomerID != "" {
 		accounts := (&where{args: w.args}).accountScope(sc, isAccount)
 		w.args = accounts.args
 		w.is("account_id IN (SELECT id FROM account" + accounts.text() + ")")
+	}
+	if p.WithDevices {
+		w.is("devices <> ''")
 	}
 	w.search(p.Search, sc, "sip_user",
 		searched{texts: []string{"username", "name", "extension", "email"}, numbers: []string{"number"}, owner: accounts})

@@ -18,6 +18,7 @@ type userDraft struct {
 	groupsByExtension *index[store.Group]
 	groupsByName      *index[store.Group]
 	references        *referenceDraft
+	pbxHosts          pbxHosts
 }
 
 func newUserDraft(d *draft) *userDraft {
@@ -31,7 +32,7 @@ func newUserDraft(d *draft) *userDraft {
 	const filter = "extension <> ''"
 	g := newTable(d, groups, groupColumns, scanGroup, "id", func(g store.Group) key { return keyOf(g.ID) })
 	return &userDraft{
-		d: d, users: t, references: newReferenceDraft(d, g),
+		d: d, users: t, references: newReferenceDraft(d, g), pbxHosts: newPBXHosts(t),
 		byExtension:       t.index("extension_owner, extension", filter, func(u store.SIPUser) key { return key{string(u.ExtensionOwner), u.Extension} }),
 		groupsByExtension: g.index("customer_id, extension", filter, func(g store.Group) key { return key{string(g.CustomerID), g.Extension} }),
 		groupsByName: g.index("customer_id, folded_name", "", func(g store.Group) key {
@@ -53,9 +54,10 @@ func (p *userDraft) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 		return failed(err, "put SIP user")
 	}
 	old, _ := p.users.get(key{u.Realm, u.Username})
-	if err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u)); err != nil {
+	if err := p.checkUser(old, &u); err != nil {
 		return failed(err, "put SIP user %q", u.Username)
 	}
+	u.Devices = p.keptDevices(old, u)
 	p.users.put(u)
 	p.changed(ctx, old, u)
 	return nil
@@ -67,7 +69,7 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 	}
 	old, found := p.users.get(key{u.Realm, username})
 	_, taken := p.users.get(key{u.Realm, u.Username})
-	err := cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, u), p.checkName(old, u), p.claimExtension(old, &u))
+	err := p.checkUser(old, &u)
 	switch {
 	case err != nil:
 	case !found:
@@ -79,9 +81,29 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 		return failed(err, "rename SIP user %q", username)
 	}
 	p.users.set(key{u.Realm, username}, nil)
+	u.Devices = p.keptDevices(old, u)
 	p.users.put(u)
 	p.changed(ctx, old, u)
 	return nil
+}
+
+// checkUser checks a new or changed user against the other rows.
+func (p *userDraft) checkUser(old store.SIPUser, u *store.SIPUser) error {
+	return cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, *u), p.checkName(old, *u), p.pbxHosts.checkFree(old, *u),
+		p.claimExtension(old, u))
+}
+
+// keptDevices returns a changed user's devices. One customer's phones must not call at the cost of another. A new name voids their
+// credentials as it does the password, because the hashes cover the name.
+func (p *userDraft) keptDevices(old, u store.SIPUser) store.Devices {
+	switch {
+	case old.Devices == "":
+	case p.owned(old).CustomerID != p.owned(u).CustomerID:
+		return ""
+	case old.Username != u.Username:
+		return u.Devices.Revoke(func(store.DeviceTag) bool { return true })
+	}
+	return u.Devices
 }
 
 // deleteSIPUser is not part of store.Draft: only the Store uses it.
@@ -154,18 +176,22 @@ func (p *userDraft) checkName(old, u store.SIPUser) error {
 	if !found || u.Username == old.Username && u.AccountID == old.AccountID {
 		return nil
 	}
-	k := key{string(account.CustomerID), strings.ToLower(u.Username)}
+	if err := p.d.checkUserDomain(old, u, account.CustomerID); err != nil {
+		return err
+	}
+	name := u.LocalName()
+	k := key{string(account.CustomerID), strings.ToLower(name)}
 	group, taken := firstOf(p.groupsByName.rows(k))
-	if len(u.Username) <= store.MaxExtension && strings.Trim(u.Username, "0123456789") == "" {
+	if len(name) <= store.MaxExtension && strings.Trim(name, "0123456789") == "" {
 		if !taken {
 			group, taken = firstOf(p.groupsByExtension.rows(k))
 		}
 		if other, found := firstOf(p.byExtension.rows(k)); found && other.Address() != old.Address() {
-			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, u.Username, other.Username)
+			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, name, other.Username)
 		}
 	}
 	if taken {
-		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, u.Username, group.Name)
+		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, name, group.Name)
 	}
 	return nil
 }

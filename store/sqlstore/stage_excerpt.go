@@ -28,8 +28,9 @@ type Excerpt struct {
 	SharedCodes   bool
 	Sounds, Logos bool
 	// These are unique in the cluster. The rows that have them are added, so that a conflict shows before the commit.
-	Accounts, Numbers, Emails []string
-	Users                     []store.SIPUser
+	Accounts, Numbers, Emails, Domains []string
+	Users                              []store.SIPUser
+	PBXHosts                           []string
 }
 
 // Conditions in which ? stands for the ids of the selected customers.
@@ -104,6 +105,8 @@ func (e Excerpt) claims(table string) (columns []string, tuples [][]any) {
 		}
 	}
 	switch table {
+	case "customer":
+		each("sip_domain", e.Domains)
 	case "account":
 		each("name", e.Accounts)
 	case "access_number":
@@ -144,6 +147,11 @@ func (s *Store) readExcerpt(ctx context.Context, e Excerpt) (copied map[string]m
 			}
 			if columns, tuples := e.claims(t.name); condition != everyRow {
 				t.currentShape().each(p, columns, tuples, "", keep)
+			}
+			if t.name == "sip_user" && condition != everyRow {
+				for _, column := range pbxHostColumns {
+					t.currentShape().each(p, []string{column}, hostTuples(e.PBXHosts), "", keep)
+				}
 			}
 		}
 	})

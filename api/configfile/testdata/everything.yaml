@@ -162,8 +162,18 @@ customers:
         voice-mail: "on"
         email: alice@example.net
         mailbox-listeners: [bob]
-      - {username: bob, account: acme-1, extension: "302"}
-      - {username: bob, realm: other.example, account: acme-2}
+      - username: bob
+        account: acme-1
+        extension: "302"
+        pbx: true
+        pbx-address: 203.0.113.77:5060;transport=tcp
+        pbx-second-address: 203.0.113.78:5080
+        pbx-trust-udp: true
+        pbx-channels: 30
+        pbx-fallback: "+491715550100"
+    devices:
+      - {name: Desk, sip-user: alice, vendor: yealink, time-zone: Europe/Oslo, keys: ["302", "*701=Park 1"]}
+      - {name: Mobile, sip-user: alice, vendor: linphone}
     applications:
       - {name: Greeter, account: acme-1, script: {file: scripts/acme-greeter.yaml}}
       - name: Remote
@@ -251,8 +261,11 @@ customers:
     branding: {name: Acme Voice, colour: "#445566", logo: {file: logos/acme.png}}
     retention: {trace-days: 8, history-days: 9, usage-record-days: 800, voice-mail-days: 10}
   - name: Fraud
+    domain: fraud.example.com
     blocked: true
     accounts:
       - {name: fraud, tariff: Retail}
+    users:
+      - {username: bob@fraud.example.com, account: fraud}
     people:
       - {email: alice@example.net, name: Namesake, role: customer}
