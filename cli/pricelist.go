@@ -52,9 +52,7 @@ reported. --dry-run shows sample rates as they will be stored, the largest chang
 	f.StringVar(&o.from, "from", "", "`TIME` from which all prices apply, such as 2027-01-01; default: the list's dates")
 	f.StringVar(&o.Zone, "zone", "", "time `ZONE` of dates, such as Europe/Berlin; default: UTC")
 	f.StringVar(&o.Days, "days", "", "order of dates such as 03/04/2027: day-first or month-first")
-	f.StringToStringVar(&o.Columns, "column", nil,
-		"map a field to a column, as `FIELD=NAME` or FIELD=NUMBER; fields: "+rateimport.FieldNames())
-	f.StringArrayVar(&o.Ignore, "ignore-column", nil, "`NAME` or number of a column to ignore; may be repeated")
+	columnFlags(cmd, &o.Columns, &o.Ignore, rateimport.FieldNames())
 	f.StringVar(&o.Unit, "unit", "", "`UNIT` of the prices, such as cents/min or USD/sec; default: taken from their heading")
 	f.StringVar(&o.CountryCode, "country-code", "", "`CODE` before the prefixes of a list without country codes, such as 1 or 49")
 	f.IntVar(&o.First, "first", 0, "`SECONDS` of the first billing interval; overrides the list")

@@ -70,11 +70,13 @@ func writeNew(name string, standard io.Writer, write func(io.Writer) error) (err
 }
 
 func importSheet(c *connection, group, kind, what, example string) *cobra.Command {
-	var dryRun bool
-	var sheet, encoding, days, account, prefix string
+	var dryRun, noHeadings bool
+	var sheet, encoding, days, account, prefix, hashRealm, passwords string
+	var columns map[string]string
+	var ignored []string
 	cmd := &cobra.Command{Use: "import FILE", Short: "Add and change " + what + " from a spreadsheet", Args: cobra.ExactArgs(1),
 		Long: fmt.Sprintf(`Reads a workbook (xlsx) or CSV whose first row names the columns; - is standard input. The columns are any
-subset of those of an export. For instance:
+subset of those of an export; --column maps other headings to them. For instance:
 
 %s
 
@@ -93,9 +95,21 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 			q.add("days", days)
 			q.add("account", account)
 			q.add("prefix", prefix)
+			q.add("hashRealm", hashRealm)
+			for field, column := range columns {
+				q.Add("column", field+"="+column)
+			}
+			q.Values["ignoreColumn"] = ignored
+			q.addBool("noHeadings", noHeadings)
 			q.addBool("dryRun", dryRun)
 			var r v1.Import
-			if err := t.node.Upload(t, "/spreadsheets/"+kind, q.Values, bytes.NewReader(file), &r); err != nil {
+			upload := func() error { return t.node.Upload(t, "/spreadsheets/"+kind, q.Values, bytes.NewReader(file), &r) }
+			if passwords == "" || passwords == "-" {
+				err = upload()
+			} else {
+				err = savePasswords(t, passwords, &r, upload)
+			}
+			if err != nil {
 				var refused *client.Error
 				if errors.As(err, &refused) {
 					return fmt.Errorf("%s: %w", t.args[0], err)
@@ -112,12 +126,27 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 	f.StringVar(&sheet, "sheet", "", "`NAME` of the sheet; default: the first that has the columns")
 	f.StringVar(&days, "days", "", "order of dates such as 03/04/2027: day-first or month-first; default: inferred from the other dates")
 	f.StringVar(&encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
+	columnFlags(cmd, &columns, &ignored, "the headings of an export")
+	f.BoolVar(&noHeadings, "no-headings", false, "the first row has values; give the columns by number")
 	if kind == "sip-users" {
-		cmd.Long += "\n\nThe lists that FreePBX and 3CX export are read too, with --account. Their extensions become the user names."
+		cmd.Long += `
+
+The lists of FusionPBX, FreePBX, 3CX, Kamailio, Asterisk and FreeSWITCH are read too, with --account. Further
+fields are password-hash, domain, enabled and disabled. A new user with neither a password nor a hash gets a
+generated password, which is shown once.`
+		cmd.Example += "\n  conclave users import staff.csv --account acme-1 --column username=Login --passwords passwords.csv"
+		f.StringVar(&passwords, "passwords", "", "write the generated passwords to this new CSV `FILE` instead of showing them")
+		f.StringVar(&hashRealm, "hash-realm", "", "`REALM` of password hashes whose rows name none; default: their domain, or asterisk")
 		f.StringVar(&account, "account", "", "`ACCOUNT` of the rows that name none: id or name")
-		f.StringVar(&prefix, "prefix", "", "`TEXT` before each user name, such as acme-; names are unique among all customers")
+		f.StringVar(&prefix, "prefix", "", "`TEXT` before each user name, such as acme-, for a customer without a SIP domain")
 	}
 	return cmd
+}
+
+// columnFlags adds the flags that say how to read the columns of a file.
+func columnFlags(cmd *cobra.Command, columns *map[string]string, ignored *[]string, fields string) {
+	cmd.Flags().StringToStringVar(columns, "column", nil, "map a field to a column, as `FIELD=NAME` or FIELD=NUMBER; fields: "+fields)
+	cmd.Flags().StringArrayVar(ignored, "ignore-column", nil, "`NAME` or number of a column to ignore; may be repeated")
 }
 
 func showImport(out printer, r v1.Import) error {
@@ -132,6 +161,7 @@ func showImport(out printer, r v1.Import) error {
 			fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", l.Line, cellText(l.Name), l.Outcome, cellText(what))
 		}
 	}
+	listPasswords(t, r)
 	if err := t.Flush(); err != nil {
 		return err
 	}

@@ -35,7 +35,8 @@ func Register(s *rest.Server) {
 		name, plural := r.kind.Name, strings.ReplaceAll(r.kind.Name, "-", " ")
 		target := spreadsheetBackend{db: s.Store, cluster: references.ClusterOf(s), drafts: drafts.New(s), resource: r}
 		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: backend.AsProblem,
-			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body)}
+			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body),
+NewPassword: sipusers.GeneratePassword}
 		rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/spreadsheets/" + name, ID: "export-" + name, Tag: "Spreadsheets",
 			Summary: "Export " + plural + " to a spreadsheet", Doc: "The file can be edited and imported again.",
 			Access: r.exportAccess, Streaming: true, Export: true, Asks: true}, h.exportSheet(r.kind, target))
@@ -91,12 +92,21 @@ type importRequest struct {
 	Sheet    string `query:"sheet" maxLength:"255" doc:"Name of the worksheet. Default: the first that has the columns"`
 	Encoding string `query:"encoding" maxLength:"64" doc:"Character encoding of a CSV file that is not Unicode" example:"windows-1252"`
 	Days     string `query:"days" enum:"day-first,month-first" doc:"Order in dates such as 03/04/2027. Default: inferred"`
-	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of FreePBX and 3CX"`
+	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of other systems"`
 	Prefix   string `query:"prefix" maxLength:"64" pattern:"^[A-Za-z0-9._-]*$" doc:"Only SIP users: text before each user name"`
+
+	HashRealm string `query:"hashRealm" maxLength:"253" doc:"Only SIP users: the realm of password hashes whose lines name none"`
+	Column []string `query:"column,explode" maxItems:"128" doc:"FIELD=COLUMN maps a field to a column's heading or number"`
+	IgnoreColumn []string `query:"ignoreColumn,explode" maxItems:"256" doc:"Heading or number of a column to ignore"`
+	NoHeadings bool `query:"noHeadings" doc:"The first row has values, and all columns are given by number"`
 }
 
 func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*rest.Reply[v1.Import], error) {
 	return func(ctx context.Context, in *importRequest) (*rest.Reply[v1.Import], error) {
+		columns, err := spreadsheet.ParseMappings(in.Column)
+		if err != nil {
+			return nil, problem.New(http.StatusUnprocessableEntity, "%s", err)
+		}
 		tables, err := rest.ParseFile(ctx, h.workers, sheets.Parser, sheets.ParserOptions(in.Sheet, in.Encoding), rest.Uploaded(ctx))
 		if err != nil {
 			return nil, err
@@ -105,7 +115,8 @@ func (h sheetResource) importSheet(importer sheets.Importer) func(context.Contex
 			rest.SkipAudit(ctx)
 		}
 		own := importer
-		own.Users = sheets.UserOptions{Account: in.Account, Prefix: in.Prefix}
+		own.Users = sheets.UserOptions{Account: in.Account, Prefix: in.Prefix, HashRealm: in.HashRealm}
+		own.Mapping = sheets.Mapping{Columns: columns, Ignore: in.IgnoreColumn, NoHeadings: in.NoHeadings}
 		report, err := own.Import(ctx, tables, spreadsheet.DayOrder(in.Days), in.DryRun)
 		return &rest.Reply[v1.Import]{Body: report}, err
 	}

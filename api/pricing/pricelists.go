@@ -50,17 +50,13 @@ type priceListRequest struct {
 }
 
 func (in *priceListRequest) options() (rateimport.Options, error) {
-	o := rateimport.Options{Service: in.Service, Replace: in.Replace, From: in.From.UTC(), First: in.First, Next: in.Next,
-		Zone: in.Zone, Days: in.Days, Sheet: in.Sheet, Unit: in.Unit, Columns: map[string]string{}, Ignore: in.IgnoreColumn,
-		CountryCode: in.CountryCode}
-	for _, mapping := range in.Column {
-		field, column, ok := strings.Cut(mapping, "=")
-		if !ok {
-			return o, problem.New(http.StatusUnprocessableEntity, "column %q: write FIELD=COLUMN, such as price=3", problem.Excerpt(mapping))
-		}
-		o.Columns[field] = column
+	columns, err := spreadsheet.ParseMappings(in.Column)
+	if err != nil {
+		return rateimport.Options{}, problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}
-	return o, nil
+	return rateimport.Options{Service: in.Service, Replace: in.Replace, From: in.From.UTC(), First: in.First, Next: in.Next,
+		Zone: in.Zone, Days: in.Days, Sheet: in.Sheet, Unit: in.Unit, Columns: columns, Ignore: in.IgnoreColumn,
+		CountryCode: in.CountryCode}, nil
 }
 
 func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*rest.Reply[v1.RateImport], error) {

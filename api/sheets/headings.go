@@ -12,40 +12,76 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// newPlan finds the table whose headings match the kind best, and reads its rows.
-func (k Kind) newPlan(
-	tables []spreadsheet.Table, days spreadsheet.DayOrder, options UserOptions, country telephone.Country,
-) (*plan, error) {
-	var best *plan
-	var table spreadsheet.Table
-	bestScore, head := 0, 0
-	for _, t := range tables {
-		for i, row := range t.Rows[:min(len(t.Rows), maxTitleRows)] {
-			if p, score := k.matchHeadings(row); score > bestScore {
-				best, table, head, bestScore = p, t, i, score
-			}
-		}
+// newPlan reads the rows of the table whose headings match the kind best.
+func (im Importer) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder) (*plan, error) {
+	best, table, head, err := im.Kind.findHeadings(tables, im.Mapping)
+	if err != nil {
+		return nil, err
 	}
-	if best == nil {
-		key := strconv.Quote(k.columns[0].heading)
-		if slices.Contains(k.columns, idColumn) {
-			key += " or id"
-		}
-		return nil, fmt.Errorf("no heading row with a column %s found. The columns are: %s", key, k.headings())
-	}
-	best.options, best.remarks, best.country = options, remarks{}, country
+	best.options, best.remarks, best.country, best.newPassword = im.Users, remarks{}, im.Country, im.NewPassword
+	best.fromAsterisk = slices.ContainsFunc(table.Rows[head].Cells, isAsteriskHeading)
 	if err := best.checkOptions(); err != nil {
 		return nil, err
 	}
 	if n := len(table.Rows) - head - 1; n > maxRows {
 		return nil, fmt.Errorf("the file has %d lines; the limit is %d", n, maxRows)
 	}
-	best.warnings = spreadsheet.OtherSheets(tables, table.Sheet)
+	best.warnings = append(best.warnings, spreadsheet.OtherSheets(tables, table.Sheet)...)
 	best.add(table, head, days)
 	if len(best.steps) > maxRows {
 		return nil, fmt.Errorf("the file has more than %d numbers with its blocks; import it in parts", maxRows)
 	}
 	return best, nil
+}
+
+// findHeadings returns the table and the index of the row that match the kind best, and an empty plan with their columns.
+func (k Kind) findHeadings(tables []spreadsheet.Table, m Mapping) (best *plan, table spreadsheet.Table, head int, err error) {
+	names, err := m.columnsFor(k)
+	if err != nil {
+		return nil, table, 0, err
+	}
+	var unmapped error // of the widest row, which is the likeliest to have the headings
+	bestScore, widest, numbered := 0, 0, k.hasNumberedKey(names)
+	for _, t := range tables {
+		if m.NoHeadings {
+			t = withNumberedHeadings(t)
+		}
+		width := widthOf(t)
+		for i, row := range t.Rows[:min(len(t.Rows), maxTitleRows)] {
+			mapped, rest, err := m.locate(names, row, width)
+			filled := len(spreadsheet.Filled(t.Rows[i : i+1]))
+			if filled > widest {
+				widest, unmapped = filled, err
+			}
+			if err != nil {
+				continue
+			}
+			p, score := k.matchHeadings(rest, mapped)
+			if numbered { // the first row that is more than a title
+				score = min(filled, 2)
+			}
+			if score > bestScore {
+				best, table, head, bestScore = p, t, i, score
+			}
+		}
+	}
+	if best == nil {
+		return nil, table, 0, cmp.Or(unmapped, k.noHeadings())
+	}
+	if numbered && !m.NoHeadings {
+		best.warnings = []string{fmt.Sprintf("row %d is read as the headings; say so if the file has none (--no-headings)",
+			table.Rows[head].Number)}
+	}
+	return best, table, head, nil
+}
+
+func (k Kind) noHeadings() error {
+	key := strconv.Quote(k.columns[0].heading)
+	if slices.Contains(k.columns, idColumn) {
+		key += " or id"
+	}
+	return fmt.Errorf("no heading row with a column %s found; say which column that is (--column %s=HEADING). The columns are: %s",
+		key, k.columns[0].heading, k.headings())
 }
 
 func (k Kind) headings() string {
@@ -56,20 +92,30 @@ func (k Kind) headings() string {
 	return strings.Join(all, ", ")
 }
 
-// matchHeadings finds the columns that a row names. The score is 0 if it is not a heading row.
-func (k Kind) matchHeadings(row spreadsheet.Row) (p *plan, score int) {
-	p = &plan{kind: k, columns: slices.Repeat([]int{-1}, len(k.columns))}
-	hasKey, byKind := false, -1
+// matchHeadings finds the columns that a row names, besides the mapped ones. The score is 0 if it is not a heading row.
+func (k Kind) matchHeadings(row spreadsheet.Row, mapped []int) (p *plan, score int) {
+	p = &plan{kind: k, columns: slices.Clone(mapped), lenient: slices.Max(mapped) >= 0}
+	byKind, byAlias := -1, map[int]int{}
 	for at := range row.Cells {
 		name := compact(problem.Excerpt(row.Cell(at)))
-		i := slices.IndexFunc(k.columns, func(c column) bool { return c.matches(name) })
-		switch {
+		switch i, isAlias := k.columnFor(name); {
+		case i != 0 && slices.Contains(mapped, at):
+		case isAlias:
+			byAlias[i] = at
 		case i >= 0 && p.columns[i] < 0:
 			p.columns[i] = at
-			hasKey = hasKey || i == 0 || k.columns[i].heading == "id"
-			score += 2
 		case byKind < 0 && (name == compact(k.singular) || name == compact(k.singular+k.columns[0].heading)):
 			byKind = at
+		}
+	}
+	hasKey := false
+	for i := range p.columns {
+		if at, found := byAlias[i]; found && p.columns[i] < 0 {
+			p.columns[i], p.lenient = at, true
+		}
+		if p.columns[i] >= 0 {
+			hasKey = hasKey || k.isKey(i)
+			score += 2
 		}
 	}
 	if p.columns[0] < 0 && byKind >= 0 { // "Customer" for the name of a customer; it may as well be a title
@@ -77,19 +123,28 @@ func (k Kind) matchHeadings(row spreadsheet.Row) (p *plan, score int) {
 		score++
 	}
 	if !hasKey {
-		return k.matchLayouts(row)
+		return k.matchLayouts(row, mapped)
 	}
 	return p, score
 }
 
 // matchLayouts is matchHeadings for the files of other products. They score as one column does, and so more than a title.
-func (k Kind) matchLayouts(row spreadsheet.Row) (p *plan, score int) {
+func (k Kind) matchLayouts(row spreadsheet.Row, mapped []int) (p *plan, score int) {
 	for _, l := range k.layouts {
 		if f := l.match(row); f != nil {
-			return &plan{kind: k, columns: slices.Repeat([]int{-1}, len(k.columns)), foreign: f}, 2
+			return &plan{kind: k, columns: mapped, foreign: f, lenient: true}, 2
 		}
 	}
 	return nil, 0
+}
+
+// isKey reports whether one of the kind's columns identifies an object.
+func (k Kind) isKey(column int) bool { return column == 0 || k.columns[column].heading == "id" }
+
+// columnFor returns the index of the kind's column that has a compact heading, or -1.
+func (k Kind) columnFor(name string) (i int, isAlias bool) {
+	heading, isAlias := k.aliases[name]
+	return slices.IndexFunc(k.columns, func(c column) bool { return c.heading == heading || c.matches(name) }), isAlias
 }
 
 // matches reports whether a compact heading is that of the column.
@@ -122,7 +177,7 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 	head, unread := t.Rows[header], slices.Clone(t.Rows[:header])
 	used := p.columns
 	if p.foreign != nil {
-		used = p.foreign.columns()
+		used = append(p.foreign.columns(), used...)
 	}
 	for _, at := range spreadsheet.Filled(t.Rows[header:]) {
 		if !slices.Contains(used, at) {
@@ -134,12 +189,16 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 		spreadsheet.DatesOf(t, days, p.columnsOf(timeCell, dayCell, daysCell)...)}
 	seen := map[string]int{}
 	for _, row := range t.Rows {
+		if slices.Equal(row.Cells, head.Cells) { // the headings of a further page
+			unread = append(unread, row)
+			continue
+		}
 		cells, err := p.cellsOf(row)
 		if cells == nil {
 			continue
 		}
 		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: cells, source: row}
-		if len(l.cells) == 0 || slices.Equal(row.Cells, head.Cells) || p.isTotal(l) { // a note, or the headings of a further page
+		if len(l.cells) == 0 || p.isTotal(l) { // a note, or sums
 			unread = append(unread, row)
 			continue
 		}
@@ -152,17 +211,25 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 }
 
 // cellsOf returns a row's values by the kind's headings, or nil if it is left out with a remark.
-func (p *plan) cellsOf(row spreadsheet.Row) (map[string]string, error) {
+func (p *plan) cellsOf(row spreadsheet.Row) (cells map[string]string, err error) {
+	cells = map[string]string{}
 	if p.foreign != nil {
-		return p.foreignCells(row)
+		cells, err = p.foreignCells(row)
 	}
-	cells := map[string]string{}
 	for i, c := range p.kind.columns {
-		if cell := spreadsheet.Unescape(row.Cell(p.columns[i])); cell != "" {
-			cells[c.heading] = cell
+		if p.columns[i] >= 0 {
+			cells[c.heading] = spreadsheet.Unescape(row.Cell(p.columns[i]))
 		}
 	}
-	return cells, nil
+	if p.kind.hasUsers() {
+		enabled, invalid := p.tidyUser(cells, row.Number)
+		if !enabled {
+			return nil, nil
+		}
+		err = cmp.Or(err, invalid)
+	}
+	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" })
+	return cells, err
 }
 
 // isTotal reports whether a row holds sums. "Total" may be a name too, so the row must also leave all its reference columns empty.
@@ -174,7 +241,10 @@ func (p *plan) isTotal(l Row) bool {
 		return true
 	}
 	references := p.columnsOf(referenceCell)
-	return len(references) > 0 && !slices.ContainsFunc(references, func(at int) bool { return l.source.Cell(at) != "" })
+	if len(references) == 0 { // a user needs only a name
+		return p.options.Account != "" && l.Cell("password")+l.Cell(hashHeading) == ""
+	}
+	return !slices.ContainsFunc(references, func(at int) bool { return l.source.Cell(at) != "" })
 }
 
 // checkUnique rejects a row without a name, or with the name or a code of an earlier row. seen maps these to row numbers.

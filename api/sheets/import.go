@@ -52,6 +52,9 @@ type Importer struct {
 	Create, Update Schema
 	// Users is the zero value for other kinds than SIPUsers.
 	Users UserOptions
+	// NewPassword generates one for a SIP user.
+	NewPassword func() string
+	Mapping Mapping
 	// Country applies to telephone numbers without a country code.
 	Country telephone.Country
 	// Problem returns an error of the Target as the client would receive it, and whether it is an internal error.
@@ -61,7 +64,7 @@ type Importer struct {
 // Import applies all rows of a file that Parser has read, or none. A dry run saves nothing, and reports rejected rows
 // instead of returning an error for them.
 func (im Importer) Import(ctx context.Context, tables []spreadsheet.Table, days spreadsheet.DayOrder, dryRun bool) (v1.Import, error) {
-	p, err := im.Kind.newPlan(tables, days, im.Users, im.Country)
+	p, err := im.newPlan(tables, days)
 	if err != nil {
 		return v1.Import{}, problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}

@@ -17,6 +17,8 @@ type Kind struct {
 	swappable string
 	// layouts are those of other products, whose files are read too.
 	layouts []layout
+	// aliases are the compact headings that other products have for some columns.
+	aliases map[string]string
 	// adjust applies the kind's own rules to a row whose request is prepared. It may be nil.
 	adjust func(p *plan, s *step, current object) error
 }
@@ -84,4 +86,6 @@ var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forw
 
 // SIPUsers is the spreadsheet of SIP users.
 var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", layouts: userLayouts, adjust: adjustUser,
-	columns: columnsOf(fields.SIPUsers)}
+	columns: append(columnsOf(fields.SIPUsers), userFilters...), aliases: userAliases}
+
+func (k Kind) hasUsers() bool { return k.layouts != nil }

@@ -13,12 +13,12 @@ import (
 // layout is the user list of another phone system. Its headings are compact.
 type layout struct {
 	product string
-	// A heading row has the column extension, and one of marks.
-	extension string
+	// A heading row has the column username, and one of marks.
+	username string
 	marks     []string
 	// used are the other columns that translate reads.
 	used []string
-	// translate returns a row's cells under the headings of SIPUsers, or nil for a disabled user.
+	// translate returns a row's cells under the headings of SIPUsers.
 	translate func(cell func(heading string) string) (map[string]string, error)
 }
 
@@ -29,13 +29,55 @@ var userLayouts = []layout{
 		[]string{"firstname", "lastname", "emailaddress", "authpassword", "enablevoicemail", "vmenable", "disableexternalcalls", "disabled",
 			"outboundcallerid"},
 		from3CX},
+	{"FusionPBX", "extension", append([]string{"extensionuuid", "domainuuid"}, freeSWITCHColumns...),
+		append([]string{"password", "enabled"}, freeSWITCHColumns...), fromFusionPBX},
+	{"FreeSWITCH", "id", freeSWITCHColumns, append([]string{"password", "domain"}, freeSWITCHColumns...), fromFreeSWITCH},
+	{"Asterisk", "name", []string{"md5secret", "defaultuser"},
+		[]string{"secret", "md5secret", "realm", "callerid", "namedpickupgroup"}, fromAsterisk},
 }
+
+// freeSWITCHColumns are named like the parameters and variables of its directory, on which FusionPBX builds.
+var freeSWITCHColumns = []string{"a1hash", "numberalias", "effectivecalleridname", "outboundcalleridnumber", "directoryfirstname",
+	"directorylastname", "callgroup", "usercontext"}
+
+// fromFreeSWITCH reads a user of its directory. A name that is not a number has its extension in the alias.
+func fromFreeSWITCH(cell func(string) string) (map[string]string, error) {
+	cells := map[string]string{
+		"name": cmp.Or(cell("effectivecalleridname"), strings.TrimSpace(cell("directoryfirstname")+" "+cell("directorylastname"))),
+		"password": cell("password"), hashHeading: cell("a1hash"), "number": cell("outboundcalleridnumber"), "domain": cell("domain"),
+		"pickup group": cell("callgroup"), "extension": cmp.Or(cell("numberalias"), asExtension(cmp.Or(cell("extension"), cell("id")))),
+	}
+	if context := cell("usercontext"); strings.Contains(context, ".") { // FusionPBX names it like the domain
+		cells["domain"] = cmp.Or(cells["domain"], context)
+	}
+	return cells, nil
+}
+
+// fromFusionPBX reads a row of its export of extensions.
+func fromFusionPBX(cell func(string) string) (map[string]string, error) {
+	cells, err := fromFreeSWITCH(cell)
+	cells["enabled"] = cell("enabled")
+	return cells, err
+}
+
+// fromAsterisk reads a row of the table sippeers.
+func fromAsterisk(cell func(string) string) (map[string]string, error) {
+	return map[string]string{"password": cell("secret"), hashHeading: cell("md5secret"), "realm": cell("realm"), "number": cell("callerid"),
+		"pickup group": cell("namedpickupgroup"), "extension": asExtension(cell("name"))}, nil
+}
+
+func isAsteriskHeading(heading string) bool {
+	return slices.Contains([]string{"md5cred", "md5secret"}, compact(problem.Excerpt(heading)))
+}
+
+// asExtension returns a user name that can be an extension too, and otherwise nothing.
+var asExtension = regexp.MustCompile(`^[0-9]{1,6}$`).FindString
 
 // fromFreePBX reads a row of the module Bulk Handler. Its column password is not that of SIP, and voicemail names a context.
 func fromFreePBX(cell func(string) string) (map[string]string, error) {
 	cells := map[string]string{
 		"name": cell("name"), "password": cell("secret"), "pickup group": cell("namedpickupgroup"), "e-mail": cell("voicemailemail"),
-		"number": numberIn(cell("outboundcid")),
+		"number": cell("outboundcid"), "extension": cell("extension"),
 	}
 	enabled := cell("voicemailenable")
 	if context := strings.ToLower(cell("voicemail")); context == "novm" || context == "disabled" {
@@ -46,22 +88,11 @@ func fromFreePBX(cell func(string) string) (map[string]string, error) {
 	return cells, putFlag(cells, "voice mail", enabled, "on", "off")
 }
 
-// numberIn returns the number of a caller ID such as "Acme" <5550100>.
-func numberIn(callerID string) string {
-	return strings.Trim(callerID[strings.LastIndex(callerID, "<")+1:], "> ")
-}
-
 // from3CX reads a row of the versions 15 to 20. The last has no passwords.
 func from3CX(cell func(string) string) (map[string]string, error) {
 	cells := map[string]string{
 		"name": strings.TrimSpace(cell("firstname") + " " + cell("lastname")), "password": cell("authpassword"), "e-mail": cell("emailaddress"),
-		"number": cell("outboundcallerid"),
-	}
-	disabled, err := spreadsheet.Flag(cell("disabled"))
-	if err != nil {
-		return cells, fmt.Errorf("disabled %q: %w", problem.Excerpt(cell("disabled")), err)
-	} else if disabled {
-		return nil, nil
+		"number": cell("outboundcallerid"), "extension": cell("number"), "disabled": cell("disabled"),
 	}
 	return cells, cmp.Or(putFlag(cells, "voice mail", cmp.Or(cell("vmenable"), cell("enablevoicemail")), "on", "off"),
 		putFlag(cells, "calls out", cell("disableexternalcalls"), "no", "yes"))
@@ -94,7 +125,7 @@ func (l layout) match(row spreadsheet.Row) *foreignList {
 		f.headings = append(f.headings, compact(problem.Excerpt(row.Cell(at))))
 	}
 	has := func(heading string) bool { return slices.Contains(f.headings, heading) }
-	if !has(l.extension) || !slices.ContainsFunc(l.marks, has) {
+	if !has(l.username) || !slices.ContainsFunc(l.marks, has) {
 		return nil
 	}
 	return f
@@ -102,22 +133,26 @@ func (l layout) match(row spreadsheet.Row) *foreignList {
 
 // columns returns those that are read, and -1 for the ones that the file lacks.
 func (f *foreignList) columns() (columns []int) {
-	for _, heading := range append([]string{f.extension}, f.used...) {
+	for _, heading := range append([]string{f.username}, f.used...) {
 		columns = append(columns, slices.Index(f.headings, heading))
 	}
 	return columns
 }
 
 func (f *foreignList) cell(row spreadsheet.Row, heading string) string {
-	return spreadsheet.Unescape(row.Cell(slices.Index(f.headings, heading)))
+	if cell := row.Cell(slices.Index(f.headings, heading)); !isNull(cell) {
+		return spreadsheet.Unescape(cell)
+	}
+	return ""
 }
 
-// read is translate with the extension, which both systems also use as the user name.
+// read is translate with the user name.
 func (f *foreignList) read(row spreadsheet.Row) (map[string]string, error) {
 	cell := func(heading string) string { return f.cell(row, heading) }
 	cells, err := f.translate(cell)
-	if cells != nil {
-		cells["username"], cells["extension"] = cell(f.extension), cell(f.extension)
+	cells["username"] = cell(f.username)
+	if flag, read := cells["enabled"]; read && flag == "" && slices.Contains(f.headings, "enabled") { // PHP writes false as nothing
+		cells["enabled"] = "no"
 	}
 	return cells, err
 }

@@ -29,6 +29,11 @@ type plan struct {
 	country  telephone.Country
 	steps    []*step
 	names    map[string]string // of referenced objects, by id
+
+	// lenient is set for another system's list. Values that a SIP user cannot have are left out of it, with a remark.
+	lenient      bool
+	fromAsterisk bool
+	newPassword  func() string
 }
 
 // step holds the changes of one row.
@@ -44,6 +49,7 @@ type step struct {
 	// strangeNumber is set if another system's row has a caller ID that is not a number of the customer.
 	strangeNumber bool
 	verify        request // runs after the row's requests; may be nil
+	generated string // the password of a new SIP user whose row has none
 }
 
 func (s *step) exists() bool { return s.stored != nil }

@@ -101,7 +101,13 @@ func (im Importer) report(p *plan, dryRun bool) v1.Import {
 			r.Same++
 		}
 		l.Name, l.Why = problem.Truncate(l.Name, maxReported), problem.Truncate(l.Why, maxReported)
+		if !dryRun {
+			l.Password = step.generated
+		}
 		r.Lines[i] = l
+	}
+	if !dryRun {
+		r.PasswordFile = p.passwordFile()
 	}
 	return r
 }

@@ -19,19 +19,27 @@ import (
 type UserOptions struct {
 	// Account is that of the rows that name none.
 	Account string
-	// Prefix precedes each user name. All customers share one space of names, and many have the same extensions.
+	// Prefix precedes each user name. Customers without a SIP domain share one space of names, and many have the same extensions.
 	Prefix string
+	// HashRealm is the realm of the password hashes, if the rows name none.
+	HashRealm string
 }
 
-// minPassword is as in v1.PutSIPUser.
-const minPassword = 8
+// userFilters are columns that decide whether a row is imported. They are no fields of a user.
+var userFilters = []column{{heading: "domain"}, {heading: "enabled"}, {heading: "disabled"}}
+
+// userAliases make the tables subscriber of Kamailio and OpenSIPS, and ps_auths of Asterisk, readable. These have a column username.
+var userAliases = map[string]string{
+	"ha1": hashHeading, "a1hash": hashHeading, "md5cred": hashHeading, "md5secret": hashHeading,
+	"secret": "password", "emailaddress": "e-mail", "displayname": "name", "callerid": "number",
+}
 
 // checkOptions refuses options that do not fit the file.
 func (p *plan) checkOptions() error {
 	switch {
-	case p.options != (UserOptions{}) && p.kind.layouts == nil:
-		return errors.New("account and prefix apply only to SIP users; omit them")
-	case p.foreign != nil && p.options.Account == "":
+	case p.options != (UserOptions{}) && !p.kind.hasUsers():
+		return errors.New("account, prefix and hashRealm apply only to SIP users; omit them")
+	case p.foreign != nil && p.options.Account == "" && len(p.columnsOf(referenceCell)) == 0:
 		return fmt.Errorf("a list from %s names no account; give one (--account)", p.foreign.product)
 	}
 	return nil
@@ -47,22 +55,14 @@ func (o UserOptions) complete(l *Row) {
 	}
 }
 
-// foreignCells returns the values of another system's row that a SIP user can have, or nil if the row is left out.
+// foreignCells returns the values of a row that has a layout.
 func (p *plan) foreignCells(row spreadsheet.Row) (map[string]string, error) {
 	cells, err := p.foreign.read(row)
-	if cells == nil {
-		p.remarks.add("disabled users are left out", row.Number)
-		return nil, nil
-	}
 	for _, heading := range []string{"pickup group", "e-mail"} {
 		if list := splitList(strings.ReplaceAll(cells[heading], "|", ",")); len(list) > 1 {
 			cells[heading] = list[0]
 			p.remarks.add("only the first "+heading+" is read", row.Number)
 		}
-	}
-	if n := utf8.RuneCountInString(cells["password"]); n > 0 && n < minPassword {
-		delete(cells, "password")
-		p.remarks.add(fmt.Sprintf("passwords of fewer than %d characters are not read", minPassword), row.Number)
 	}
 	if p.foreign.cell(row, "mobilenumber") != "" { // in 3CX the number alone makes no mobile ring
 		p.remarks.add("mobile numbers are not read, because calls to them are charged; "+
@@ -72,9 +72,38 @@ func (p *plan) foreignCells(row spreadsheet.Row) (map[string]string, error) {
 	return cells, err
 }
 
+// tidyUser turns the cells of a row into values that a SIP user can have. It reports false for a row that is left out.
+func (p *plan) tidyUser(cells map[string]string, line int) (enabled bool, err error) {
+	if p.lenient {
+		maps.DeleteFunc(cells, func(_, cell string) bool { return isNull(cell) })
+		name, number := splitCallerID(cells["number"])
+		cells["name"], cells["number"] = cmp.Or(cells["name"], name), number
+	}
+	for _, heading := range []string{"enabled", "disabled"} {
+		switch set, err := spreadsheet.Flag(cells[heading]); {
+		case err != nil:
+			return true, fmt.Errorf("%s %q: %w", heading, problem.Excerpt(cells[heading]), err)
+		case cells[heading] != "" && set == (heading == "disabled"):
+			p.remarks.add("disabled users are left out", line)
+			return false, nil
+		}
+	}
+	p.chooseCredential(cells, line)
+	return true, nil
+}
+
+// isNull reports whether a cell is how a database's client writes a missing value.
+func isNull(cell string) bool { return cell == "NULL" || cell == `\N` }
+
+// splitCallerID reads a number alone, or one like "Acme" <5550100>.
+func splitCallerID(text string) (name, number string) {
+	at := strings.LastIndex(text, "<")
+	return strings.Trim(text[:max(at, 0)], `" `), strings.Trim(text[at+1:], "> ")
+}
+
 // checkCallerID looks up the number in another system's row. That system may have presented any, but a SIP user cannot.
 func (p *plan) checkCallerID(ctx context.Context, d Draft, s *step) error {
-	if p.foreign == nil || s.Cell("number") == "" {
+	if !p.lenient || s.Cell("number") == "" {
 		return nil
 	}
 	owned, err := d.OwnsNumber(ctx, s.Cell("account"), s.Cell("number"))
@@ -90,15 +119,12 @@ func (p *plan) dropStrangeNumber(s *step) {
 	}
 }
 
-// adjustUser keeps one customer's list from taking over the namesakes of another, and lets a foreign list do without passwords.
+// adjustUser keeps one customer's list from taking over the namesakes of another, and lets a list do without passwords.
 func adjustUser(p *plan, s *step, _ object) error {
 	if _, moves := s.body["account"]; moves && s.exists() && s.impliedAccount {
-		return errors.New("a user of another account has this name; give the names a prefix (--prefix)")
+		return errors.New("a user of another account has this name; give the customer a SIP domain, or the names a prefix (--prefix)")
 	}
-	if p.foreign != nil && !s.exists() && s.body["password"] == nil {
-		s.body["password"] = rand.Text()
-		p.remarks.add("new users without a password cannot register until you set one", s.number)
-	}
+	p.generatePassword(s)
 	return nil
 }
 

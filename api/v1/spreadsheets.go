@@ -10,6 +10,8 @@ type Import struct {
 	Ignored  []string     `json:"ignored" nullable:"false" doc:"Columns that were ignored"`
 	Warnings []string     `json:"warnings,omitempty" doc:"Rows, worksheets and values that were not used"`
 	Lines    []ImportLine `json:"lines" nullable:"false"`
+
+	PasswordFile string `json:"passwordFile,omitempty" doc:"The generated passwords of the lines, as CSV that is safe in a spreadsheet"`
 }
 
 // The outcomes of a line.
@@ -27,4 +29,6 @@ type ImportLine struct {
 	Outcome string        `json:"outcome" enum:"new,changed,same,refused"`
 	Why     string        `json:"why,omitempty" doc:"Why the line was rejected"`
 	Fields  []FieldChange `json:"fields,omitempty"`
+
+	Password string `json:"password,omitempty" doc:"Generated for a new SIP user. Shown only once, and never in a dry run"`
 }

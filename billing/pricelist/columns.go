@@ -200,7 +200,7 @@ func (c columns) unknownPrices() error {
 func columnsOf(row spreadsheet.Row, o Options) (c columns, err error) {
 	c = columns{-1, row, map[Field]int{}, map[int]bool{}, map[Field]bool{}, map[Field]*time.Location{}}
 	for _, name := range o.Ignore {
-		at, err := columnNamed(row, name)
+		at, err := spreadsheet.ColumnNamed(row, name)
 		if err != nil {
 			return c, fmt.Errorf("the column to ignore: %w", err)
 		}
@@ -208,7 +208,7 @@ func columnsOf(row spreadsheet.Row, o Options) (c columns, err error) {
 	}
 	for _, f := range Fields {
 		if name := o.Columns[f]; name != "" {
-			if c.fields[f], err = columnNamed(row, name); err != nil {
+			if c.fields[f], err = spreadsheet.ColumnNamed(row, name); err != nil {
 				return c, fmt.Errorf("the column %s: %w", f, err)
 			}
 		}
@@ -275,18 +275,6 @@ func keepPer(word string) string {
 		return word
 	}
 	return ""
-}
-
-func columnNamed(row spreadsheet.Row, name string) (int, error) {
-	if n, err := strconv.Atoi(name); err == nil && n > 0 {
-		return n - 1, nil
-	}
-	for at := range row.Cells {
-		if strings.EqualFold(row.Cell(at), strings.Join(strings.Fields(name), " ")) {
-			return at, nil
-		}
-	}
-	return 0, fmt.Errorf("row %d has no column named %q", row.Number, name)
 }
 
 // plain returns the words of a text in lower case, without punctuation.

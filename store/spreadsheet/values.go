@@ -29,10 +29,10 @@ func MayBeCurrency(written, code string) bool {
 	return written == "" || strings.EqualFold(written, code) || strings.Contains(currencySigns[written], code)
 }
 
-// flags are how spreadsheets and people write yes and no.
+// flags are how spreadsheets, PostgreSQL and people write yes and no.
 var flags = map[string]bool{
 	"yes": true, "y": true, "true": true, "1": true, "x": true, "on": true, "ja": true, "wahr": true, "oui": true, "vrai": true,
-	"sí": true, "si": true,
+	"sí": true, "si": true, "t": true, "f": false,
 	"no": false, "n": false, "false": false, "0": false, "off": false, "nein": false, "falsch": false, "non": false, "faux": false, "": false,
 }
 
