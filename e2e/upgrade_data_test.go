@@ -195,6 +195,8 @@ func (d storedData) check(t *testing.T, ctx context.Context, n *node.Node, stays
 		if settings := command(t, ctx, n, "users", "forwarding", "bob", "--output", "json"); !strings.Contains(settings, `"101"`) {
 			t.Errorf("bob's forwarding is lost:\n%s", settings)
 		}
+		deskPhone(t, ctx, 3, "bob", n.SIP(), baresip.Options{}) // registers with the name and password of the earlier release
+		hasPhones(t, ctx, n, "bob", 1)
 	}
 	meet(t, ctx, n)
 	charged(stays + 2)

@@ -23,7 +23,7 @@ func TestUserListsOfOtherSystems(t *testing.T) {
 		{"sip-users", freePBX, []string{"a list from FreePBX names no account"}},
 		{"rooms?prefix=x", "name\nBoard\n", []string{"only to SIP users"}},
 		{one, freePBX, []string{`"new":2`, `"ignored":["password","id","tech"]`, "first pickup group is read: line 2",
-			"characters are not read: line 3", "until you set one: line 3", "import the list again: line 2"}},
+			"characters are not read: line 3", "shows once: line 3", "import the list again: line 2"}},
 		{one, "extension,tech,outboundcid\n203,pjsip,Acme <18001>\n204,pjsip,18002\n", []string{`"new":"18001"`, "list again: line 3"}},
 		{one, freePBX, []string{`"new":0,"changed":1,"same":1`}},
 		{two, freePBX, []string{"a user of another account has this name"}},

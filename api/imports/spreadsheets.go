@@ -36,7 +36,7 @@ func Register(s *rest.Server) {
 		target := spreadsheetBackend{db: s.Store, cluster: references.ClusterOf(s), drafts: drafts.New(s), resource: r}
 		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: backend.AsProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body),
-NewPassword: sipusers.GeneratePassword}
+Realm: s.Realm, NewPassword: sipusers.GeneratePassword}
 		rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/spreadsheets/" + name, ID: "export-" + name, Tag: "Spreadsheets",
 			Summary: "Export " + plural + " to a spreadsheet", Doc: "The file can be edited and imported again.",
 			Access: r.exportAccess, Streaming: true, Export: true, Asks: true}, h.exportSheet(r.kind, target))

@@ -36,6 +36,8 @@ type Draft interface {
 	TariffCurrency(ctx context.Context, idOrName string) (string, error)
 	// OwnsNumber reports whether an access number is that of an account's customer. Only imports of SIP users call it.
 	OwnsNumber(ctx context.Context, account, number string) (bool, error)
+	// Place resolves a user's name for an account. Only imports of SIP users call it.
+	Place(ctx context.Context, account, name string) (Placement, error)
 }
 
 // Key identifies an object as the URL of a request would.
@@ -52,6 +54,8 @@ type Importer struct {
 	Create, Update Schema
 	// Users is the zero value for other kinds than SIPUsers.
 	Users UserOptions
+	// Realm is the node's.
+	Realm string
 	// NewPassword generates one for a SIP user.
 	NewPassword func() string
 	Mapping Mapping
@@ -67,6 +71,11 @@ func (im Importer) Import(ctx context.Context, tables []spreadsheet.Table, days 
 	p, err := im.newPlan(tables, days)
 	if err != nil {
 		return v1.Import{}, problem.New(http.StatusUnprocessableEntity, "%s", err)
+	}
+	if im.Kind.hasUsers() {
+		if err := im.placeUsers(ctx, p); err != nil {
+			return v1.Import{}, err
+		}
 	}
 	if err := im.compare(ctx, p); err != nil {
 		return v1.Import{}, err

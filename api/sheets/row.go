@@ -38,5 +38,5 @@ func (r Row) identity() string {
 	if clean, err := store.CleanName(name); err == nil {
 		name = clean
 	}
-	return strings.Join([]string{name, r.cells["realm"], r.cells["account"]}, "\x00")
+	return strings.Join([]string{name, r.cells["realm"], r.cells["domain"], r.cells["account"]}, "\x00")
 }
