@@ -157,19 +157,27 @@ func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	return cmd
 }
 
+const passwordHashUsage = "prompt for the MD5 of USER:REALM:PASSWORD instead of the password; USER:REALM:HASH has both checked"
+
 func putUser(c *connection) *cobra.Command {
 	var in v1.PutSIPUser
+	var hashed bool
 	cmd := &cobra.Command{Use: "set USERNAME", Short: "Add a SIP user, or change its password or account", Args: cobra.ExactArgs(1),
 		Long: "Prompts for the password, or reads it from standard input. Only hashes of it are stored.\n" +
 			"A new user may dial outside numbers, unless --calls-out=false is given.\n" +
 			"An existing user keeps the settings whose flags are not given.",
 		Example: `  conclave users set bob --account conf1234 --name "Bob Miller"`,
 		RunE: c.run(func(t task) (err error) {
-			if in.Password, err = password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr()); err != nil {
+			secret, name := &in.Password, "password"
+			if hashed {
+				secret, name = &in.PasswordHash, "password hash"
+			}
+			if *secret, err = readSecret(t.cmd.InOrStdin(), t.cmd.ErrOrStderr(), name); err != nil {
 				return err
 			}
 			return sendAndPrint[v1.SIPUser](t, http.MethodPut, client.Path("sip-users", t.args[0]), in)
 		})}
+	cmd.Flags().BoolVar(&hashed, "password-hash", false, passwordHashUsage)
 	addFlags(cmd, fields.SIPUsers, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
@@ -177,12 +185,18 @@ func putUser(c *connection) *cobra.Command {
 
 func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	var edit v1.SIPUserEdit
-	var newPassword bool
+	var newPassword, hashed bool
 	cmd := &cobra.Command{Use: "edit USERNAME", Short: "Change a SIP user", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. A new username requires the password, as in users set.",
 		Example: `  conclave users edit bob --calls-out --number "+49 89 123452"`,
 		RunE: one.run(c, func(t task, path string) error {
-			if newPassword || edit.Username != nil {
+			if hashed {
+				text, err := readSecret(t.cmd.InOrStdin(), t.cmd.ErrOrStderr(), "password hash")
+				if err != nil {
+					return err
+				}
+				edit.PasswordHash = &text
+			} else if newPassword || edit.Username != nil {
 				text, err := password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr())
 				if err != nil {
 					return err
@@ -192,6 +206,8 @@ func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 			return sendAndPrint[v1.SIPUser](t, http.MethodPatch, path, edit)
 		})}
 	cmd.Flags().BoolVar(&newPassword, "password", false, "prompt for a new password")
+	cmd.Flags().BoolVar(&hashed, "password-hash", false, passwordHashUsage)
+	cmd.MarkFlagsMutuallyExclusive("password", "password-hash")
 	return editFlags(cmd, fields.SIPUsers, &edit)
 }
 

@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"encoding/json"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/rest"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/sip/screening"
 )
 
@@ -59,7 +61,8 @@ func (f *fixture) giveOldDomain() {
 }
 
 func TestExtensionsOfFusionPBX(t *testing.T) {
-	const file = `extension,number_alias,password,effective_caller_id_name,outbound_caller_id_number,user_context,call_group,toll_allow,enabled
+	const file = "" +
+		`extension,number_alias,password,effective_caller_id_name,outbound_caller_id_number,user_context,call_group,toll_allow,enabled
 201,,made-up-secret,"Front Desk",18001,one.example.com,sales,domestic,true
 202,,made-up-secret,Store,,one.example.com,,,false
 hall,203,made-up-secret,,18002,lobby.one.example.com,,,1
@@ -118,7 +121,8 @@ func TestHashesInPlaceOfPasswords(t *testing.T) {
 }
 
 func TestColumnsAreMapped(t *testing.T) {
-	const file, dry = "Staff\nLogin;Number;Kennwort;Aktiv;Name\nkim;301;made-up-secret;ja;Kim\nlou;302;;nein;Lou\n", usersOfOne + "&dryRun=true"
+	const file = "Staff\nLogin;Number;Kennwort;Aktiv;Name\nkim;301;made-up-secret;ja;Kim\nlou;302;;nein;Lou\n"
+	const dry = usersOfOne + "&dryRun=true"
 	f := newFixture(t, false)
 	f.importSays(dry, file, "--column username=HEADING")
 	f.importSays(dry+"&column=username", file, "write FIELD=COLUMN")
@@ -138,13 +142,17 @@ func TestColumnsAreMapped(t *testing.T) {
 func TestGeneratedPasswordsAreShownOnce(t *testing.T) {
 	const file = "username,name,password\n007,=1+1,\nkim,,made-up-secret\nTotal,2,\n"
 	f := newFixture(t, false)
-	dry, first := f.imported("operator", usersOfOne+"&dryRun=true", file), f.imported("operator", usersOfOne, file)
+	load := func(query string) (r v1.Import) {
+		f.must(json.Unmarshal([]byte(f.importSays(usersOfOne+query, file, `"refused":0`)), &r))
+		return r
+	}
+	dry, first, again := load("&dryRun=true"), load(""), load("")
 	password := first.Lines[0].Password
 	if want := "username,domain,name,password\n'007,,'=1+1," + password + "\n"; first.PasswordFile != want {
 		t.Errorf("the file is %q, want %q", first.PasswordFile, want)
 	}
-	again := f.imported("operator", usersOfOne, file)
-	if shown := dry.PasswordFile + dry.Lines[0].Password + first.Lines[1].Password + again.PasswordFile + again.Lines[0].Password; shown != "" {
+	shown := dry.PasswordFile + dry.Lines[0].Password + first.Lines[1].Password + again.PasswordFile + again.Lines[0].Password
+	if shown != "" {
 		t.Errorf("also shown: %q", shown)
 	}
 	f.wantPassword("007", password)

@@ -26,7 +26,7 @@ func userKind() *kind {
 		key: usersKey, noun: "SIP user", place: inCustomer, table: fields.SIPUsers, identity: []string{"username", "realm"}, global: true,
 		list: "list-sip-users", add: "put-sip-user", edit: "edit-sip-user", remove: "remove-sip-user", generated: "password",
 		traits: map[string]traits{
-			"account": payer, "password": {matches: hasPassword}, "name": named,
+			"account": payer, "password": {matches: hasPassword}, "password-hash": {matches: hasPasswordHash}, "name": named,
 			"pbx-address": {tidy: tidyPBXAddress}, "pbx-second-address": {tidy: tidyPBXAddress},
 			"realm": {tidy: func(s *session, _ values, text string) string {
 				if text == s.config.Realm {
@@ -43,8 +43,11 @@ func userKind() *kind {
 		},
 		complete: completeUsers,
 		request: func(s *session, e *entry, r *request) {
+			if password, hash := e.wanted.text("password"), e.wanted.text("password-hash"); password != "" && hash != "" {
+				r.body["password"], r.body["passwordHash"] = password, hash // is refused; otherwise each apply would set the other one
+			}
 			switch {
-			case e.object != nil || r.body["password"] != nil:
+			case e.object != nil || r.body["password"] != nil || r.body["passwordHash"] != nil:
 			case s.caller.Administers():
 				e.generated = sipusers.GeneratePassword()
 				r.body["password"] = e.generated
@@ -82,7 +85,19 @@ func (s *session) userKey(v values) store.SIPUser {
 func hasPassword(s *session, e *entry, password string) bool {
 	u := s.userKey(e.object.values)
 	_, hash := screening.HA1(u.LocalName(), u.DigestRealm(), password)
-	return s.caller.Administers() && e.object.stored == hash
+	return s.caller.Administers() && storedUser(e).HA1SHA256 == hash
+}
+
+// hasPasswordHash is hasPassword for a hash.
+func hasPasswordHash(s *session, e *entry, text string) bool {
+	hash, err := sipusers.ParseHash(storedUser(e), text)
+	return s.caller.Administers() && err == nil && storedUser(e).HA1MD5 == hash
+}
+
+// storedUser is zero for a user that this session has added.
+func storedUser(e *entry) store.SIPUser {
+	u, _ := e.object.stored.(store.SIPUser)
+	return u
 }
 
 // completeUsers adds the hashes of the passwords, and the listeners of the mailboxes.
@@ -112,7 +127,7 @@ func completeUsers(s *session, users []*object) error {
 				listeners = append(listeners, name)
 			}
 		}
-		o.stored, o.values[listenersKey] = u.HA1SHA256, listeners
+		o.stored, o.values[listenersKey] = u, listeners
 	}
 	return nil
 }

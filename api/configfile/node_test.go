@@ -210,7 +210,8 @@ func (n *node) wantProblems(got []v1.ConfigurationProblem, want ...string) {
 // file returns a configuration of one document, with the secrets that tests use.
 func file(text string) v1.Configuration {
 	return v1.Configuration{Documents: []string{"f.yaml"}, Files: map[string][]byte{"f.yaml": []byte(text)}, Environment: map[string]string{
-		"PASSWORD": "correct-horse-battery", "HOST_CODE": "13579024", "GUEST_CODE": "24681357", "PIN": "918273",
+		"PASSWORD_HASH": "0f1e2d3c4b5a69788796a5b4c3d2e1f0",
+		"PASSWORD":      "correct-horse-battery", "HOST_CODE": "13579024", "GUEST_CODE": "24681357", "PIN": "918273",
 		"SIGNING_SECRET": "whsec_" + strings.Repeat("c2lnbmVk", 4),
 	}}
 }

@@ -14,6 +14,7 @@ var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserReq
 		Flag: "account", Usage: "`ACCOUNT` that the user belongs to: id or name"},
 	{Path: "password", Kind: Secret, Column: "password", Flag: "password",
 		Control: Control{Label: "New password", Hint: "Empty: unchanged. A new username needs one, and new URLs for the devices."}},
+	{Path: "passwordHash", Kind: Secret, Column: "password hash", Flag: "password-hash"},
 	{Path: "callsOut", Kind: Bool, Column: "calls out",
 		Flag: "calls-out", Usage: "allow dialling outside numbers, within the account's limits; =false forbids it",
 		Control: Control{Section: "settings", Label: "May dial outside numbers", Hint: "The account pays, within its limits."}},

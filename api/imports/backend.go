@@ -115,6 +115,22 @@ func (b spreadsheetDraft) OwnsNumber(ctx context.Context, account, number string
 	return n.CustomerID == a.CustomerID, err
 }
 
+func (b spreadsheetDraft) Place(ctx context.Context, row sheets.Row) (sheets.Placement, error) {
+	a, err := lookup.AccountIn(ctx, b.Draft, row.Cell("account"))
+	if err != nil {
+		return sheets.Placement{}, err
+	}
+	c, err := b.Customer(ctx, store.Scope{}, a.CustomerID)
+	if err != nil {
+		return sheets.Placement{}, err
+	}
+	u, err := sipusers.UserToPut(ctx, b.Draft, a, row.Name(), row.Cell("realm"))
+	if errors.Is(err, store.ErrNotFound) || problem.Status(err) == http.StatusUnprocessableEntity { // the row's request reports that
+		err = nil
+	}
+	return sheets.Placement{Username: cmp.Or(u.Username, row.Name()), Domain: c.Domain}, err
+}
+
 // writeHandler calls the handler of an operation that has a body, without an HTTP request.
 type writeHandler struct {
 	body reflect.Type

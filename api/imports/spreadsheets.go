@@ -12,9 +12,11 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/sheets"
+	"github.com/conclave-voice/conclave/api/sipusers"
 	"github.com/conclave-voice/conclave/api/usage"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/isolate"
@@ -36,7 +38,7 @@ func Register(s *rest.Server) {
 		target := spreadsheetBackend{db: s.Store, cluster: references.ClusterOf(s), drafts: drafts.New(s), resource: r}
 		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: backend.AsProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body),
-Realm: s.Realm, NewPassword: sipusers.GeneratePassword}
+			Realm: s.Realm, NewPassword: sipusers.GeneratePassword}
 		rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/spreadsheets/" + name, ID: "export-" + name, Tag: "Spreadsheets",
 			Summary: "Export " + plural + " to a spreadsheet", Doc: "The file can be edited and imported again.",
 			Access: r.exportAccess, Streaming: true, Export: true, Asks: true}, h.exportSheet(r.kind, target))
@@ -95,10 +97,10 @@ type importRequest struct {
 	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of other systems"`
 	Prefix   string `query:"prefix" maxLength:"64" pattern:"^[A-Za-z0-9._-]*$" doc:"Only SIP users: text before each user name"`
 
-	HashRealm string `query:"hashRealm" maxLength:"253" doc:"Only SIP users: the realm of password hashes whose lines name none"`
-	Column []string `query:"column,explode" maxItems:"128" doc:"FIELD=COLUMN maps a field to a column's heading or number"`
+	HashRealm    string   `query:"hashRealm" maxLength:"253" doc:"Only SIP users: the realm of password hashes whose lines name none"`
+	Column       []string `query:"column,explode" maxItems:"128" doc:"FIELD=COLUMN maps a field to a column's heading or number"`
 	IgnoreColumn []string `query:"ignoreColumn,explode" maxItems:"256" doc:"Heading or number of a column to ignore"`
-	NoHeadings bool `query:"noHeadings" doc:"The first row has values, and all columns are given by number"`
+	NoHeadings   bool     `query:"noHeadings" doc:"The first row has values, and all columns are given by number"`
 }
 
 func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*rest.Reply[v1.Import], error) {

@@ -3,7 +3,6 @@ package pricing
 import (
 	"context"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/backend"
@@ -15,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
 // priceLists imports uploaded price lists into tariffs.

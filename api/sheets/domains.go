@@ -25,7 +25,7 @@ func (im Importer) placeUsers(ctx context.Context, p *plan) error {
 			if s.Name() == "" || s.Cell("account") == "" {
 				continue
 			}
-			place, err := d.Place(ctx, s.Cell("account"), s.Name())
+			place, err := d.Place(ctx, s.Row)
 			if err == nil {
 				places[s] = place
 			}
@@ -74,11 +74,7 @@ func (p *plan) hasSeveralDomains() bool {
 }
 
 func (p *plan) place(s *step, at Placement, nodeRealm string) {
-	if realm := s.Cell("realm"); realm != "" && realm != nodeRealm {
-		if store.FoldDomain(realm) != at.Domain {
-			p.remarks.add("users in a realm that is neither the node's nor their customer's SIP domain cannot register", s.number)
-			return
-		}
+	if store.DomainOf(at.Username) != "" && store.FoldDomain(s.Cell("realm")) == at.Domain {
 		delete(s.cells, "realm")
 	}
 	s.cells[s.nameHeading] = at.Username

@@ -3,12 +3,12 @@ package sheets
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 

@@ -36,8 +36,8 @@ type Draft interface {
 	TariffCurrency(ctx context.Context, idOrName string) (string, error)
 	// OwnsNumber reports whether an access number is that of an account's customer. Only imports of SIP users call it.
 	OwnsNumber(ctx context.Context, account, number string) (bool, error)
-	// Place resolves a user's name for an account. Only imports of SIP users call it.
-	Place(ctx context.Context, account, name string) (Placement, error)
+	// Place resolves the name and realm of a row that has an account. Only imports of SIP users call it.
+	Place(ctx context.Context, row Row) (Placement, error)
 }
 
 // Key identifies an object as the URL of a request would.
@@ -58,7 +58,7 @@ type Importer struct {
 	Realm string
 	// NewPassword generates one for a SIP user.
 	NewPassword func() string
-	Mapping Mapping
+	Mapping     Mapping
 	// Country applies to telephone numbers without a country code.
 	Country telephone.Country
 	// Problem returns an error of the Target as the client would receive it, and whether it is an internal error.

@@ -3,6 +3,7 @@ package sheets
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -15,7 +16,7 @@ type layout struct {
 	product string
 	// A heading row has the column username, and one of marks.
 	username string
-	marks     []string
+	marks    []string
 	// used are the other columns that translate reads.
 	used []string
 	// translate returns a row's cells under the headings of SIPUsers.
@@ -43,7 +44,7 @@ var freeSWITCHColumns = []string{"a1hash", "numberalias", "effectivecalleridname
 // fromFreeSWITCH reads a user of its directory. A name that is not a number has its extension in the alias.
 func fromFreeSWITCH(cell func(string) string) (map[string]string, error) {
 	cells := map[string]string{
-		"name": cmp.Or(cell("effectivecalleridname"), strings.TrimSpace(cell("directoryfirstname")+" "+cell("directorylastname"))),
+		"name":     cmp.Or(cell("effectivecalleridname"), strings.TrimSpace(cell("directoryfirstname")+" "+cell("directorylastname"))),
 		"password": cell("password"), hashHeading: cell("a1hash"), "number": cell("outboundcalleridnumber"), "domain": cell("domain"),
 		"pickup group": cell("callgroup"), "extension": cmp.Or(cell("numberalias"), asExtension(cmp.Or(cell("extension"), cell("id")))),
 	}

@@ -67,7 +67,7 @@ func (r *recorder) Warnings(context.Context, []any) [][]string { return nil }
 
 func (r *recorder) OwnsNumber(context.Context, string, string) (bool, error) { return false, nil }
 
-func (r *recorder) Place(context.Context, string, string) (Placement, error) { return Placement{}, nil }
+func (r *recorder) Place(context.Context, Row) (Placement, error) { return Placement{}, nil }
 
 func (r *recorder) TariffCurrency(context.Context, string) (string, error) { return "USD", nil }
 

@@ -3,15 +3,14 @@ package sheets
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
+	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 

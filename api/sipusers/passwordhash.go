@@ -14,8 +14,6 @@ import (
 // hashForm is a hash alone, or a line of an htdigest file: USER:REALM:HASH.
 var hashForm = regexp.MustCompile(`^(?:([^:]*):(.*):)?([[:xdigit:]]{32})$`)
 
-var errOneCredential = problem.New(http.StatusUnprocessableEntity, "password: give either a password or its hash")
-
 // ParseHash returns the MD5 hash in the passwordHash of a request. It refuses one that was made for another name or realm than the
 // user's, with which no phone could register. Its errors do not quote the hash.
 func ParseHash(u store.SIPUser, text string) (string, error) {
@@ -39,9 +37,16 @@ func ParseHash(u store.SIPUser, text string) (string, error) {
 	return strings.ToLower(parts[3]), nil
 }
 
-// setHash gives a user, whose former name may differ, the password of which another system has exported the hash.
-func setHash(d *drafts.Draft, u *store.SIPUser, formerName, text string) error {
-	hash, err := ParseHash(*u, text)
+// setCredential gives a user, whose former name may differ, a password or the hash that another system has of it.
+func setCredential(d *drafts.Draft, u *store.SIPUser, formerName, password, passwordHash string) error {
+	if (password == "") == (passwordHash == "") {
+		return problem.New(http.StatusUnprocessableEntity, "password: give either a password or its hash")
+	}
+	if password != "" {
+		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), password)
+		return nil
+	}
+	hash, err := ParseHash(*u, passwordHash)
 	switch {
 	case err != nil:
 		return err

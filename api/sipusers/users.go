@@ -20,7 +20,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/replication/officestate"
-	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -206,7 +205,9 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := setOffice(ctx, d, &u, b.SIPUserOffice); err != nil {
 		return nil, err
 	}
-	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), b.Password)
+	if err := setCredential(d, &u, old.Username, b.Password, b.PasswordHash); err != nil {
+		return nil, err
+	}
 	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
@@ -221,7 +222,7 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	Body v1.SIPUserEdit
 }) (*rest.Reply[v1.SIPUser], error) {
 	b := in.Body
-	if !auth.CallerOf(ctx).Administers() && (b.Username != nil || b.Account != nil || b.Password != nil) {
+	if !auth.CallerOf(ctx).Administers() && (b.Username != nil || b.Account != nil || b.Password != nil || b.PasswordHash != nil) {
 		return nil, problem.New(http.StatusForbidden,
 			"only an operator or a reseller may change the username, account or password of a SIP user")
 	}
@@ -247,8 +248,13 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 		return nil, err
 	}
 	switch {
-	case b.Password != nil:
-		u.HA1MD5, u.HA1SHA256 = screening.HA1(u.LocalName(), u.DigestRealm(), *b.Password)
+	case b.Password != nil || b.PasswordHash != nil:
+		var password, hash string
+		fields.Apply(&password, b.Password)
+		fields.Apply(&hash, b.PasswordHash)
+		if err := setCredential(d, &u, old.Username, password, hash); err != nil {
+			return nil, err
+		}
 	case u.Username != old.Username:
 		return nil, problem.New(http.StatusUnprocessableEntity,
 			"password: required with a new username, because both are stored in one digest hash")

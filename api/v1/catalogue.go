@@ -135,17 +135,21 @@ type SIPUserEdit struct {
 	Name     *string `json:"name,omitempty" maxLength:"64" doc:"Display name that called phones show; empty removes it" example:"Alice Smith"`
 	Number   *string `json:"number,omitempty" maxLength:"64" doc:"Caller ID of its outside calls: an access number of its customer. Empty: the account's" example:"+49 89 123452"`
 	SIPUserOffice
+
+	PasswordHash *string `json:"passwordHash,omitempty" maxLength:"300" writeOnly:"true" doc:"In place of password: the MD5 of USER:REALM:PASSWORD in hex. As USER:REALM:HASH, it is refused unless these are the user's"`
 }
 
 // PutSIPUser sets a user's account and password. Optional fields that are absent keep their values.
 type PutSIPUser struct {
 	Account  string  `json:"account" minLength:"1" maxLength:"255" doc:"Id or name"`
-	Password string  `json:"password" minLength:"8" maxLength:"128" writeOnly:"true" doc:"Only its hashes are stored"`
+	Password string  `json:"password,omitempty" minLength:"8" maxLength:"128" writeOnly:"true" doc:"Only its hashes are stored"`
 	Realm    string  `json:"realm,omitempty" maxLength:"128" doc:"If given, the node's realm or the customer's SIP domain"`
 	CallsOut *bool   `json:"callsOut,omitempty" doc:"It may dial outside numbers, within its account's limits. Default for a new user: true"`
 	Name     *string `json:"name,omitempty" maxLength:"64" doc:"Display name that called phones show; empty removes it" example:"Alice Smith"`
 	Number   *string `json:"number,omitempty" maxLength:"64" doc:"Caller ID of its outside calls: an access number of its customer. Empty: the account's" example:"+49 89 123452"`
 	SIPUserOffice
+
+	PasswordHash string `json:"passwordHash,omitempty" maxLength:"300" writeOnly:"true" doc:"In place of password: the MD5 of USER:REALM:PASSWORD in hex. As USER:REALM:HASH, it is refused unless these are the user's"`
 }
 
 // Token authenticates an API client.

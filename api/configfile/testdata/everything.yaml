@@ -164,6 +164,7 @@ customers:
         mailbox-listeners: [bob]
       - username: bob
         account: acme-1
+        password-hash: {env: PASSWORD_HASH}
         extension: "302"
         pbx: true
         pbx-address: 203.0.113.77:5060;transport=tcp

@@ -47,8 +47,8 @@ const previewAgain = kind => async ({ target }) => {
 function userOptions(kind) {
   const onchange = previewAgain(kind);
   return [
-    field('Account', 'account', null, { onchange, says: 'For lines that name none, as in the lists of FusionPBX, FreePBX, 3CX and Kamailio.' }),
-    field('Prefix of the user names', 'prefix', null, { onchange, says: 'Such as acme-, if the customer has no SIP domain and another has the same names.' }),
+    field('Account', 'account', null, { onchange, says: 'For lines that name none, as in the lists of other phone systems.' }),
+    field('Prefix of the user names', 'prefix', null, { onchange, says: 'Such as acme-, for a customer without a SIP domain.' }),
   ];
 }
 
@@ -115,7 +115,9 @@ async function preview(kind, input) {
         ['Line', l => l.line],
         ['Name', l => l.name],
         ['Result', l => l.outcome === 'refused' ? word('refused', 'bad') : l.outcome],
-        ['What', l => l.why ? withLabels(l.why) : (l.fields ?? []).map(f => h('div', null, f.name, f.secret ? '' : [': ', f.old && [h('s', null, f.old), ' '], f.new || 'nothing']))],
+        ['What', l => l.why ? withLabels(l.why)
+          : (l.fields ?? []).map(f => h('div', null, f.name,
+            f.secret ? '' : [': ', f.old && [h('s', null, f.old), ' '], f.new || 'nothing']))],
       ], lines.slice(0, most), 'The file contains no changes.'),
       would.refused > 0 ? h('p', null, 'Correct the refused lines, and choose the file again.') : lines.length > 0 ? button(`Import ${count(lines.length, 'line')}`, async () => {
         const { passwordFile } = await send(kind, file, options);
