@@ -1,6 +1,7 @@
 package baresip
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"strconv"
@@ -47,6 +48,7 @@ type Options struct {
 
 	Certificate        string // a file with its TLS certificate and key
 	Username, Password string // for digest challenges
+	Domain             string // of its address, which makes Registrar its outbound proxy
 	Registrar          string // HOST:PORT to register with, for Name; default none
 	SecondRegistrar    string // to which it keeps a flow too, by RFC 5626
 
@@ -195,7 +197,7 @@ func (o Options) transport() string {
 func (o Options) account(p ports) string {
 	host, interval := net.JoinHostPort(o.Local, strconv.Itoa(p.sip)), 0
 	if o.Registrar != "" {
-		host, interval = o.Registrar, 60
+		host, interval = cmp.Or(o.Domain, o.Registrar), 60
 	}
 	password, username := "none", o.Name // it asks on the terminal for an empty password
 	if o.Username != "" {
@@ -207,6 +209,9 @@ func (o Options) account(p ports) string {
 	}
 	account := fmt.Sprintf("<sip:%s@%s;transport=%s>;auth_user=%s;auth_pass=%s;regint=%d;audio_codecs=%s",
 		o.Name, host, o.transport(), username, password, interval, strings.Join(codecs, ","))
+	if o.Domain != "" {
+		account += fmt.Sprintf(`;outbound="sip:%s;transport=%s"`, o.Registrar, o.transport())
+	}
 	if o.SecondRegistrar != "" {
 		account += fmt.Sprintf(`;sipnat=outbound;outbound1="sip:%s;transport=%s";outbound2="sip:%s;transport=%[2]s"`, o.Registrar, o.transport(), o.SecondRegistrar)
 	}
