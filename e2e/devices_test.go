@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -14,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/linphone"
+	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
 	"github.com/conclave-voice/conclave/testenv/tools"
@@ -65,6 +67,27 @@ func TestLinphoneSetsItselfUp(t *testing.T) {
 	if secret := path.Base(path.Dir(url)); strings.Contains(n.Log(), secret) {
 		t.Error("the URL is in the log")
 	}
+}
+
+// The domain has no DNS record, so Linphone must use the servers as outbound proxies. Nothing listens at the first one.
+func TestLinphoneInADomainRingsByItsSecondServer(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 2*time.Minute)
+	port := loopback.Ports(t, 2)
+	n := node.Start(t, node.Options{HTTPS: true, Flags: flags{"--sip-tls", fmt.Sprint(port + 1),
+		"--device-servers", "tls://" + loopback.Address(port) + ",tls://" + loopback.Address(port+1)}})
+	must(t, n.WaitReady(ctx))
+	command(t, ctx, n, "rules", "add", "digest", "--position", "1")
+	addUser(t, ctx, n, "ann", "conf1234")
+	command(t, ctx, n, "customers", "edit", "Acme", "--domain", "acme.test")
+	addUser(t, ctx, n, "bob@acme.test", "conf1234")
+	url := strings.TrimSpace(command(t, ctx, n, "devices", "add", "bob@acme.test", "Mobile", "--vendor", "linphone"))
+	mobile := linphone.Start(t, linphone.Options{SetupURL: url, Tone: tone.Caller(1)})
+	hasPhones(t, ctx, n, "bob@acme.test", 1)
+	ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{})
+	must(t, mobile.Answer(ctx, func() error { return ann.Call(ctx, "bob", n.SIP()) }))
+	must(t, mobile.Hears(ctx, tone.Caller(0), 500*time.Millisecond))
+	must(t, ann.Hears(ctx, tone.Caller(1), 500*time.Millisecond))
 }
 
 func TestDevicesAreAddedInThePortal(t *testing.T) {

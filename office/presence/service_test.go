@@ -273,3 +273,24 @@ func TestStormOfOneCustomerLeavesPromptRecordsToOthers(t *testing.T) {
 		t.Errorf("three customers may write %v records, want %v", allowed, want)
 	}
 }
+
+func TestAUserIsAvailableUntilItsLastDeviceIsRevoked(t *testing.T) {
+	w := newWorld(t, "a1")
+	n, user := w.nodes[0], ann
+	devices := []store.Device{{Credential: store.DeviceCredential{Tag: "desk"}}, {Credential: store.DeviceCredential{Tag: "app"}}}
+	user.Devices = store.DevicesOf(devices)
+	for _, tag := range user.Devices.Tags() {
+		login, r := user, &signaling.Register{Contacts: []signaling.Registered{{URI: string(tag), Lasts: time.Hour}}}
+		login.ByDevice = tag
+		w.must(n.config.Registrar.Bindings.Register(r, signaling.Flow{}, login, n.config.Node.Place, w.clock.Now()))
+		n.registrations.record(acme, login)
+	}
+	w.pass(0)
+	user.HA1MD5 = "new"
+	for _, left := range [][]store.Device{devices[:1], devices[1:], nil} {
+		user.Devices = store.DevicesOf(left)
+		if status := n.Of(acme, user).Status; (status == Offline) != (left == nil) {
+			t.Errorf("with the devices %v: %s", user.Devices.Tags(), status)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package caller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -18,7 +19,8 @@ const maxRinging = 16
 type Account struct {
 	Server         netip.AddrPort
 	User, Password string
-	Tone           int // that the user sends in every call, in Hz
+	Login          string // the digest user name, if it is not User
+	Tone           int    // that the user sends in every call, in Hz
 	// Apart is as in Dial, for all its calls.
 	Apart bool
 	// Talks lets the node answer a call that rings, by a NOTIFY of the event talk.
@@ -36,6 +38,8 @@ type Account struct {
 	// PushApp is a pn-param. The line then answers 430, like a proxy that has lost its flow, until [Line.Wake] announces the call.
 	PushApp string
 }
+
+func (a Account) login() string { return cmp.Or(a.Login, a.User) }
 
 // Line is a phone's registration for one user.
 type Line struct {
@@ -85,7 +89,8 @@ func (l *Line) Call(ctx context.Context, number string) (*Call, error) {
 }
 
 func (a Account) dial(to netip.AddrPort, number string) Dial {
-	return Dial{To: to, Number: number, From: a.User, Tone: a.Tone, Apart: a.Apart, User: a.User, Password: a.Password, outbound: a.Flows > 0}
+	return Dial{To: to, Number: number, From: a.User, Tone: a.Tone, Apart: a.Apart,
+		User: a.login(), Password: a.Password, outbound: a.Flows > 0}
 }
 
 // Ringing waits for the next incoming call that has not been cancelled.

@@ -46,7 +46,7 @@ func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body 
 	if err != nil {
 		return nil, err
 	}
-	credentials, challenged := authorize(r, res, a.User, a.Password)
+	credentials, challenged := authorize(r, res, a.login(), a.Password)
 	if !challenged {
 		return res, nil
 	}

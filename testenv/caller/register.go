@@ -68,7 +68,7 @@ func (l *Line) RegisterAt(ctx context.Context, regID int, server netip.AddrPort)
 	if regID < 1 || regID > len(l.flows) {
 		return fmt.Errorf("register flow %d of %s: the line has %d flows", regID, a.User, len(l.flows))
 	}
-	res, err := l.phone.authorized(ctx, a.User, a.Password, func() (*sip.Request, netip.AddrPort) {
+	res, err := l.phone.authorized(ctx, a.login(), a.Password, func() (*sip.Request, netip.AddrPort) {
 		return l.newRegister(regID, server), l.phone.firstHop(server)
 	})
 	if err != nil {

@@ -55,7 +55,7 @@ func (s *Subscription) Unsubscribe(ctx context.Context) error {
 
 func (s *Subscription) subscribe(ctx context.Context, expires string) error {
 	a := s.line.Account()
-	res, err := s.line.phone.authorized(ctx, a.User, a.Password, func() (*sip.Request, netip.AddrPort) {
+	res, err := s.line.phone.authorized(ctx, a.login(), a.Password, func() (*sip.Request, netip.AddrPort) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		r := s.newRequest(sip.SUBSCRIBE)
