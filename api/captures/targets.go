@@ -2,6 +2,7 @@ package captures
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"strings"
@@ -29,6 +30,9 @@ func (h targets) resolve(ctx context.Context, in v1.CaptureTarget) (t ondemand.T
 	switch peer := carrier + address; {
 	case user != "" && number+peer == "":
 		u, customer, err := lookup.ReplicatedUser(ctx, h.replica, h.realm, user)
+		if errors.Is(err, store.ErrNotFound) {
+			err = problem.New(http.StatusNotFound, "there is no SIP user %q; give its name, and not its extension", problem.Excerpt(user))
+		}
 		return ondemand.Target{User: u.Username, Customer: customer, UserKey: u.Key()}, ondemand.Filter{User: u.Username}, err
 	case number != "" && user+peer == "":
 		if f, err = ondemand.NumberFilter(h.country, number); err != nil {

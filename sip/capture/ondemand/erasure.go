@@ -65,7 +65,7 @@ func (r *Recorder) attribute(ctx context.Context, c *recording) {
 	}
 }
 
-// Erase is a personal.Holder. It deletes the captures of a subject, and from other captures the dialogs that name it.
+// Erase is a personal.Holder. It empties the captures of a subject, and deletes from other captures the dialogs that name it.
 // It counts nothing, because customers must not learn of captures.
 func (r *Recorder) Erase(set personal.Set, dryRun bool) (personal.Counts, error) {
 	if dryRun {
@@ -76,11 +76,24 @@ func (r *Recorder) Erase(set personal.Set, dryRun bool) (personal.Counts, error)
 			r.eraseDialogs(c, set)
 			continue
 		}
-		r.mu.Lock()
-		r.remove(c.Spec.ID)
-		r.mu.Unlock()
+		r.empty(c)
 	}
 	return nil, nil
+}
+
+// empty replaces a capture by a finished one without target and messages, so that the operator learns of a customer's erasure.
+func (r *Recorder) empty(c *recording) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	rest := &recording{part: part{Spec: c.Spec, Erased: c.Erased + c.Messages}}
+	rest.Spec.Target, rest.Spec.Filter = Target{}, Filter{}
+	if now := r.config.Clock.Now().UTC(); now.Before(c.Spec.End) {
+		rest.Spec.End = now
+	}
+	if i := slices.Index(r.recordings, c); i >= 0 {
+		r.recordings[i] = rest
+	}
+	r.refresh()
 }
 
 func (r *Recorder) eraseDialogs(c *recording, set personal.Set) {

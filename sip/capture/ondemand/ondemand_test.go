@@ -245,7 +245,8 @@ func TestErasure(t *testing.T) {
 				f.must(err)
 			}
 			f.hasCallIDs(all.ID, c.left)
-			if erased := f.a.find(bob) == nil; erased != c.erasesBob {
+			rest := f.a.find(bob)
+			if erased := rest.Spec.Target.User+rest.Spec.Filter.User == "" && len(rest.messages) == 0 && rest.Erased > 0; erased != c.erasesBob {
 				t.Errorf("bob's capture is erased: %t", erased)
 			}
 		})

@@ -95,7 +95,7 @@ func (r *Recorder) add(c *recording, callID string, m message) {
 		return
 	}
 	if c.size += len(m.Text) + len(callID) + messageOverhead; c.size > c.Spec.NodeBytes {
-		c.Truncated = true
+		c.Truncated, c.Spec.End = true, m.At
 		r.refresh()
 		return
 	}

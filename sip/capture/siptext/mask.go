@@ -15,6 +15,8 @@ var (
 	// secretParameters begin with the push tokens of RFC 8599 and of older apps.
 	secretParameters = []string{"pn-prid", "pn-tok", "pin", "postd", "code", "accesscode", "access-code", "passcode", "password",
 		"token", "access_token"}
+	// urlPassword matches that of a web address, as in Call-Info.
+	urlPassword = regexp.MustCompile(`://[^\s/:@]*:([^\s/@>]+)@`)
 	// mediaKey matches SRTP keys and ICE passwords in a line of SDP.
 	mediaKey = regexp.MustCompile(`(?i)^\s*(?:a=crypto:.*?inline:|a=ice-pwd:|a=key-mgmt:|k=\w+:)(.*)`)
 	// opaqueBody matches the types that are masked whole: a browser's may carry chat, and a telephone event is binary.
@@ -39,6 +41,9 @@ func Masked(message []byte) []byte {
 	for user := range URIs(text) {
 		_, secret := SplitUser(user)
 		mask(secret)
+	}
+	for _, found := range urlPassword.FindAllSubmatch(text, -1) {
+		mask(found[1])
 	}
 	maskParameters(text)
 	for line := range bytes.Lines(text) {

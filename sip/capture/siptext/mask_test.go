@@ -19,6 +19,7 @@ var marked = []string{
 	invite + "Accept: application/conclave-wish\r\n\r\nm=audio 4000\r\na=crypto:1 AES inline:«a|2^20;inline:b»\r\na=ice-pwd:«c»\r\n",
 	invite + "To: <sip:+4989123456,,«1234%23»@b>\r\nFrom: <sip:bob:«secret»@b:5060>\r\nRefer-To: <tel:+4989123;postd=«pp12»>\r\n",
 	invite + "To: <sip:089123%2C%2C«12»@b>\r\nFrom: <sip:089123;phone-context=+49@b>\r\nRoute: <sip:[::1]:5060;lr>\r\n",
+	invite + "Call-Info: <https://bob:«secret»@b/a>, <https://b:443/a@c>\r\n",
 	"INVITE sip:089123p«12»@b;pin=«4711» SIP/2.0\r\n\r\n",
 	"SIP/2.0 200 OK\r\nAuthentication-Info: rspauth=\"«01»\"\r\nWWW-Authenticate: Digest nonce=\"a\"\r\n\r\n",
 	"INFO sip:b@c SIP/2.0\r\nCSeq: 12 INFO\r\n\r\nSignal=«7»\r\nDuration=«160»\r\n",
