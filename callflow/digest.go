@@ -49,8 +49,6 @@ func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict
 	a := &e.admission
 	d, stale := digestResult{username: verdict.Username, detail: verdict.Outcome.String()}, false
 	switch verdict.Outcome {
-	case screening.Missing:
-		stale = verdict.OtherRealm // or the phone would take a second challenge for a wrong password
 	case screening.Stale:
 		// Only correct credentials are reported as stale when they are replayed, and a user who is locked out must not learn that.
 		stale = verdict.Username == "" || !a.Guard.Locked(login)

@@ -66,7 +66,7 @@ func (s *Service) employment(ctx context.Context, p store.Person, account, usern
 		e.UserKey = ""
 	}
 	if given(username) {
-		u, own, err := s.cfg.SIPUsers.find(ctx, *username, func(u sipUser) bool { return u.customer == p.CustomerID })
+		u, own, err := s.cfg.SIPUsers.findOf(ctx, p.CustomerID, *username)
 		if err != nil {
 			return e, err
 		}

@@ -35,6 +35,7 @@ const (
 
 // Directory finds SIP users and their accounts, also while the database is unavailable.
 type Directory interface {
+	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
@@ -57,6 +58,19 @@ type SIPUsers struct {
 type sipUser struct {
 	store.SIPUser
 	customer store.CustomerID
+}
+
+// findOf is find for a user of a customer, whose name may lack the customer's SIP domain.
+func (c SIPUsers) findOf(ctx context.Context, id store.CustomerID, name string) (u sipUser, found bool, err error) {
+	isOwn := func(u sipUser) bool { return u.customer == id }
+	if u, found, err = c.find(ctx, name, isOwn); found || err != nil {
+		return u, found, err
+	}
+	customer, err := c.Directory.Customer(ctx, store.Scope{}, id)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return u, false, err
+	}
+	return c.find(ctx, store.QualifiedName(name, customer.Domain), isOwn)
 }
 
 // find returns the user of a name, and reports whether it exists and passes a check. The database confirms a replica's refusal,

@@ -77,6 +77,7 @@ func (s *session) rehearse(p plan) error {
 		return err
 	}
 	before := &state{all: slices.Clone(s.state.all)}
+	s.qualifyUsers(p)
 	s.checkRights(p)
 	s.match(p)
 	s.warnOfKeptValues(p)

@@ -2,21 +2,17 @@ package configfile_test
 
 import (
 	"bytes"
-	"flag"
 	"fmt"
-	"maps"
-	"os"
 	"regexp"
-	"slices"
-	"strings"
 	"testing"
+	"strings"
+	"maps"
+	"slices"
 
-	"go.yaml.in/yaml/v4"
-
-	"github.com/conclave-voice/conclave/api/configfile"
-	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
+	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/testenv/postgres"
+	"github.com/conclave-voice/conclave/api/configfile"
 )
 
 // notConfiguration has the operations that change something, and that no file uses. A path stands for all operations below it.
@@ -131,7 +127,7 @@ const nothing = `
  branding: {}, retention: {}, customers: [
   {name: Acme, accounts: [], numbers: [], rooms: [], sip-users: [], applications: [], prompts: [], groups: [], callbacks: [], call-links: [],
    webhooks: [], devices: [], people: [], tokens: [], branding: {}, retention: {}, office: {speed-dials: {}, emergency: {locations: {}}}},
-  {name: Fraud, blocked: false, accounts: [], people: []}]}`
+  {name: Fraud, domain: "", sip-users: [], blocked: false, accounts: [], people: []}]}`
 
 // essential are the keys that identify an object, that it needs, that cannot change, or that stay if they are left out.
 var essential = regexp.MustCompile(`^(\.(customers\.)?(` + `(routes|holds|call-links|webhooks|prompts|products|tariffs\.rates).*|` +

@@ -119,8 +119,6 @@ type Verdict struct {
 	// Username is the claimed name, for the guard and the trace. It is set if Accepted or Wrong, or if the password was right but the
 	// count reused. It is the caller's text, at most maxName bytes.
 	Username string
-	// OtherRealm is set with Missing if the credentials answer a challenge of ours for another realm.
-	OtherRealm bool
 	// TryMD5 is set if a password was tried with SHA-256, and MD5 is offered too. A further challenge then has OnlyMD5, because an
 	// imported user has no other hash. That holds for all names, or it would show which of them exist.
 	TryMD5 bool
@@ -140,7 +138,7 @@ type Request struct {
 func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdict, error) {
 	given, outcome := parseCredentials(r.Authorization, c.digestRealm())
 	if given == nil {
-		return Verdict{Outcome: outcome, OtherRealm: outcome == Missing && c.hasOwnNonce(r)}, nil
+		return Verdict{Outcome: outcome}, nil
 	}
 	given.Username = store.QualifiedName(given.Username, c.domain)
 	if !slices.Contains(c.config.Algorithms, given.algorithm.name) {

@@ -30,11 +30,6 @@ func LoginName(authorization []string) string {
 	return name
 }
 
-func (c *Challenger) hasOwnNonce(r Request) bool {
-	_, own := c.key.open(firstCredentials(r.Authorization).Nonce, r.Source)
-	return own
-}
-
 func firstCredentials(authorization []string) digest.Credentials {
 	if len(authorization) == 0 || len(authorization[0]) > maxHeader {
 		return digest.Credentials{}

@@ -10,6 +10,7 @@ import (
 )
 
 var officeTests = []test{
+	{"a SIP domain and its users belong to one customer", testSIPDomains},
 	{"office settings are edited atomically", testOfficeSettings},
 	{"extensions are unique within a customer", testExtensionsOfUsers},
 	{"users and groups share the extensions", testExtensionsOfGroups},

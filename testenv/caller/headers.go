@@ -27,6 +27,9 @@ func (p *Phone) newDialog(from, to string, node netip.AddrPort) dialog {
 	ours := uri(from, p.local)
 	d := dialog{transport: UDP, id: sip.GenerateTagN(20), tag: sip.GenerateTagN(10), from: ours, contact: ours,
 		to: sip.Uri{Scheme: "sip", User: to, Host: node.Addr().String()}, target: uri(to, node), next: node}
+	if domain := p.options.Domain; domain != "" {
+		d.from.Host, d.to.Host = domain, domain
+	}
 	if p.streams != nil {
 		d.transport = p.options.Transport
 		d.contact.UriParams = sip.HeaderParams{{K: "transport", V: string(d.transport)}}

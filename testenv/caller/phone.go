@@ -23,6 +23,7 @@ type Options struct {
 	// Listen opens a UDP socket; the port may be 0. nil: in this program's namespace.
 	Listen  func(local netip.AddrPort) (*net.UDPConn, error)
 	Address netip.Addr // ours; written into SIP and SDP
+	Domain  string     // the host in From and To; empty: the addresses
 	Port    uint16     // of SIP; 0: any
 	Tones   []int      // that are listened for, in Hz; nil: the nine of [tone.Caller]
 	Log     hclog.Logger

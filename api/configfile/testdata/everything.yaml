@@ -266,7 +266,7 @@ customers:
     blocked: true
     accounts:
       - {name: fraud, tariff: Retail}
-    users:
+    sip-users:
       - {username: bob@fraud.example.com, account: fraud}
     people:
       - {email: alice@example.net, name: Namesake, role: customer}

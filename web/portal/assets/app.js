@@ -6,6 +6,7 @@ import { h, patch, listen, button } from './dom.js';
 import { icon } from './icons.js';
 import { pages } from './pages.js';
 import { toast } from './dialogs.js';
+import { localName } from './usernames.js';
 
 const every = 2000; // ms, for pages that say nothing else
 const lastRole = 'conclave-role';
@@ -97,7 +98,7 @@ function frame() {
   const shown = mine().filter(p => p.icon);
   const entry = (p, i) => [p.group && p.group !== shown[i - 1]?.group && h('p', { class: 'group' }, p.group), item(p)];
   patch(menu, h('div', null, shown.map(entry), h('div', { class: 'who' },
-    who.name && h('p', null, h('strong', null, who.name), who.customerName),
+    who.name && h('p', null, h('strong', null, who.kind === 'sip-user' ? localName(who.name) : who.name), who.customerName),
     who.kind === 'person' || who.kind === 'sip-user' || token.get() ? button('Sign out', leave, { class: 'plain' }) : '')));
   patch(document.getElementById('tabs'), h('div', null, shown.slice(0, tabs).map(item), h('button', { type: 'button', popovertarget: 'menu' }, icon('more'), 'More')));
   mark(where().page);

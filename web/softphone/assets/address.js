@@ -1,11 +1,26 @@
-/** The host of all SIP URIs. Nodes look only at the user part. */
+/** The host of SIP URIs, except that of a user who signs in with a SIP domain. */
 export const domain = location.hostname;
 
 /**
  * uriOf returns the SIP URI of a user name, a number or a feature code.
  * @param {string} user
  */
-export const uriOf = user => `sip:${encodeURIComponent(user).replaceAll('%2B', '+')}@${domain}`;
+export function uriOf(user) {
+  const [, name = user, host = domain] = /^([^@]+)@((?:[a-z\d]+(?:-+[a-z\d]+)*\.)+[a-z][a-z\d]*(?:-+[a-z\d]+)*)$/i.exec(user) ?? [];
+  return `sip:${encodeURIComponent(name).replaceAll('%2B', '+')}@${host}`;
+}
+
+/**
+ * localName returns a user name without its SIP domain.
+ * @param {string} user
+ */
+export const localName = user => user.split('@')[0];
+
+/**
+ * usernameOf returns a typed user name as the API writes it.
+ * @param {string} typed
+ */
+export const usernameOf = typed => typed.trim().replace(/@.*/, host => host.toLowerCase());
 
 /**
  * dialable removes the separators with which people write numbers, and leaves names alone.

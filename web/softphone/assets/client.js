@@ -1,4 +1,4 @@
-import { uriOf } from './address.js';
+import { localName, uriOf } from './address.js';
 import { JsSIP, viaTransport } from './sip.js';
 
 /** @import { Connection } from './connection.js' */
@@ -147,7 +147,7 @@ export class Client {
     const credentials = this.#credentials;
     if (credentials.password !== undefined) {
       credentials.realm = /realm="([^"]*)"/.exec(challenge)?.[1];
-      credentials.ha1 = md5(`${credentials.user}:${credentials.realm}:${credentials.password}`);
+      credentials.ha1 = md5(`${localName(credentials.user)}:${credentials.realm}:${credentials.password}`);
       delete credentials.password;
     }
     this.#challenge = { nonce: /nonce="([^"]*)"/.exec(challenge)?.[1] ?? '', count: 0, at: Date.now() };
@@ -159,7 +159,7 @@ export class Client {
    * @param {string} uri
    */
   #authorize(method, uri) {
-    const challenge = this.#challenge, { user, login = user, realm, ha1 } = this.#credentials;
+    const challenge = this.#challenge, { user, login = localName(user), realm, ha1 } = this.#credentials;
     if (!challenge || Date.now() - challenge.at > nonceLifetime) return [];
     const count = (++challenge.count).toString(16).padStart(8, '0'), cnonce = token();
     const response = md5([ha1, challenge.nonce, count, cnonce, 'auth', md5(`${method}:${uri}`)].join(':'));

@@ -1,4 +1,4 @@
-import { domain, uriOf } from './address.js';
+import { domain, localName, uriOf } from './address.js';
 import { Call } from './call.js';
 import { Client } from './client.js';
 import { Connection } from './connection.js';
@@ -171,7 +171,7 @@ export class Phone extends EventTarget {
   }
 
   #createAgent() {
-    const { user, login = user, realm, ha1 } = this.#credentials, calls = this.#calls;
+    const { user, login = localName(user), realm, ha1 } = this.#credentials, calls = this.#calls;
     const agent = createAgent(this.#connection, { uri: uriOf(user), realm, ha1, contact_uri: this.client.contact, no_answer_timeout: 600,
       user_agent: 'Conclave softphone', extra_headers: ['Allow-Events: talk'] });
     agent.set('authorization_user', login);

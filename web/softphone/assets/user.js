@@ -1,4 +1,4 @@
-import { dialable } from './address.js';
+import { dialable, localName, usernameOf } from './address.js';
 import { Calls } from './calls.js';
 import { CallView } from './callview.js';
 import { ColleagueList, readPresence } from './colleagues.js';
@@ -26,7 +26,7 @@ export class UserPage {
   #doNotDisturb = false;
 
   constructor() {
-    onSubmit('sign-in', () => this.#phone || this.#signIn({ user: field('user').value.trim(), password: field('password').value }));
+    onSubmit('sign-in', () => this.#phone || this.#signIn({ user: usernameOf(field('user').value), password: field('password').value }));
     onSubmit('dial', () => this.#dial(dialable(field('number').value)));
     element('mailbox').addEventListener('click', () => this.#dial(this.#mailbox, 'Voice mail'));
     element('sign-out').addEventListener('click', () => this.#phone && this.#signOut(this.#phone));
@@ -101,7 +101,7 @@ export class UserPage {
       this.#records.start(credentials);
       this.#signedIn = true;
       field('password').value = '';
-      setText(element('title'), credentials.user);
+      setText(element('title'), localName(credentials.user));
       this.#draw();
       element('number').focus();
     });

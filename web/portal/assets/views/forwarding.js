@@ -7,6 +7,7 @@ import { editObject } from '../editor.js';
 import { changed, lines } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
 import { tables } from '../tables.js';
+import { localName } from '../usernames.js';
 
 /** @typedef {Record<string, string>} SpeedDials destinations by their digits */
 
@@ -22,7 +23,8 @@ export async function changeForwarding(username) {
     { draw: () => h('p', null, advice), read: () => ({}) }, ...inputs.section('destinations'), ...inputs.section('settings'),
   ];
   // Only the changes are sent, because the user may dial a code while the dialog is open.
-  if (await editObject(`Forwarding of ${username}`, fields, old, values => edit(address, changed(old, values) ?? {}))) toast('Saved.');
+  const title = `Forwarding of ${localName(username)}`;
+  if (await editObject(title, fields, old, values => edit(address, changed(old, values) ?? {}))) toast('Saved.');
 }
 
 /**

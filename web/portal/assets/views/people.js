@@ -6,6 +6,7 @@ import { dialog, ask, toast } from '../dialogs.js';
 import { variants } from '../choices.js';
 import { picker } from '../editor.js';
 import { Listing } from '../listing.js';
+import { localName } from '../usernames.js';
 import { customerId, customerNote, loadCustomer } from './customerfilter.js';
 import { provider } from './signin.js';
 
@@ -45,7 +46,7 @@ const nameField = inputs.one('name'), emailField = inputs.one('email', { type: '
 const employment = customer => [
   picker('Meetings are paid by', 'account', { path: '/accounts', filters: { customer } },
     { says: 'Its limits apply, also to dial-out. Empty: the phone’s account, or the only one.' }),
-  picker('Phone', 'sipUser', { path: '/sip-users', filters: { customer }, name: user => user.username },
+  picker('Phone', 'sipUser', { path: '/sip-users', filters: { customer }, name: user => localName(user.username) },
     { says: 'A SIP user, with its voice mail and call history. Optional.' }),
 ];
 

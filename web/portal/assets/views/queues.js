@@ -6,6 +6,7 @@ import { button, h } from '../dom.js';
 import { editObject, picker } from '../editor.js';
 import { query } from '../listing.js';
 import { head, link } from '../parts.js';
+import { localName } from '../usernames.js';
 import { number } from '../words.js';
 import { addGroup } from './groups/form.js';
 import { callerTable, figures, loadStatus, memberList, queueFigures, stopwatch } from './groups/status.js';
@@ -87,7 +88,8 @@ export async function load(...rest) {
 
 /** @param {AppQueue} queue */
 async function takeNext({ account, name }) {
-  const source = { path: '/sip-users', filters: { customer: account.customerId }, name: (/** @type {any} */ user) => user.username };
+  const source = { path: '/sip-users', filters: { customer: account.customerId },
+    name: (/** @type {any} */ user) => localName(user.username) };
   const fields = [picker('SIP user', 'user', source, { required: true, says: 'The user’s phones ring for the first caller.' })];
   const connect = async (/** @type {import('../editor.js').Values} */ { user }) => {
     await get(path('sip-users', user)); // a wrong name would end the call

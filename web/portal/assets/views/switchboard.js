@@ -4,6 +4,7 @@ import { get, isEmployee, me } from '../api.js';
 import { button, h, time, word } from '../dom.js';
 import { icon } from '../icons.js';
 import { finder, head, panel } from '../parts.js';
+import { localName } from '../usernames.js';
 import { count, span } from '../words.js';
 import { Board } from './switchboard/board.js';
 import { Commands } from './switchboard/commands.js';
@@ -82,7 +83,7 @@ function phoneChoice() {
   return h('label', { class: 'own-phone' }, 'Your phone', h('select', { name: 'phone', onchange: choose },
     h('option', { value: '', key: '' }, 'None'),
     colleaguesByName(board).map(({ username, name }) =>
-      h('option', { value: username, key: username, selected: username === own }, name || username))));
+      h('option', { value: username, key: username, selected: username === own }, name || localName(username)))));
 }
 
 /** @param {Conversation} c */

@@ -4,6 +4,7 @@ import { get, path } from '../api.js';
 import { button, h, table, time, word } from '../dom.js';
 import { Listing } from '../listing.js';
 import { facts, head, link, panel } from '../parts.js';
+import { displayName, localName } from '../usernames.js';
 import { telephone } from '../words.js';
 import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from './forwarding.js';
 import { createCallLink } from './office/calllinks.js';
@@ -80,9 +81,9 @@ function forwardedTo({ forwarding: f }) {
 
 /** @type {import('../listing.js').Column<User>[]} */
 const columns = [
-  ['Name', user => link(userPage(user), user.name ?? user.username)],
+  ['Name', user => link(userPage(user), displayName(user))],
   ['Extension', user => user.extension],
-  ['Username', user => h('code', { class: 'username' }, user.username)],
+  ['Username', user => h('code', { class: 'username' }, isOperator() ? user.username : localName(user.username))],
   ['Phone', registration],
   ['Outside calls', user => user.callsOut ? 'Allowed' : 'Not allowed'],
   ['Forwarded to', forwardedTo],
@@ -119,13 +120,14 @@ function drawUser({ user, forwarding, dials, registrations, devices }) {
   const actions = (/** @type {unknown[]} */ ...buttons) => mayChange() && h('div', { class: 'actions' }, buttons);
   return [
     backTo('/users', 'SIP users'),
-    head(user.name ?? username, link(path('voicemail', username), 'Mailbox', { class: 'button' }), mayChange() && [
+    head(displayName(user), link(path('voicemail', username), 'Mailbox', { class: 'button' }), mayChange() && [
       button('Call link', () => createCallLink(user, { to: username, name: user.name })),
       button('Remove', () => removeUser(user), { class: 'danger' }),
       button('Edit', () => editUser(user), { class: 'main' }),
     ]),
     panel('Settings', facts([
-      ['Username', h('code', null, username)], ['Extension', user.extension], ['Account', user.accountName],
+      ['Username', h('code', null, localName(username))], ['SIP domain', username.split('@')[1]],
+      ['Extension', user.extension], ['Account', user.accountName],
       ['Outside calls', user.callsOut ? 'Allowed' : 'Not allowed'],
       ['Caller ID', user.number ? telephone(user.number) : user.pbx ? 'Any of its numbers' : 'The account’s'],
       ['Voice mail', user.voiceMail ? { on: 'On', off: 'Off' }[user.voiceMail] : user.pbx ? 'Off' : 'As in the office settings'],
@@ -144,6 +146,6 @@ function drawUser({ user, forwarding, dials, registrations, devices }) {
       actions(button('Edit forwarding', () => changeForwarding(username)))),
     dials && panel('Speed dials', speedDialTable(dials.speedDials),
       actions(button('Edit speed dials',
-        () => changeSpeedDials(`Speed dials of ${username}`, path('sip-users', username, 'speed-dials'))))),
+        () => changeSpeedDials(`Speed dials of ${localName(username)}`, path('sip-users', username, 'speed-dials'))))),
   ];
 }

@@ -6,6 +6,7 @@ import { head, link, panel } from '../parts.js';
 import { field } from '../forms.js';
 import { ask, dialog, toast } from '../dialogs.js';
 import { Listing } from '../listing.js';
+import { displayName, localName } from '../usernames.js';
 import { span, telephone } from '../words.js';
 import { backTo, customerOf, emptyList, mayChange, officeTabs, pageOf, tabs, titleFor } from './office/frame.js';
 
@@ -56,7 +57,7 @@ export async function load(...rest) {
   if (!user || customer) return { customer, page: await listing.load('/mailboxes', { customer: customer?.id }) };
   const [box, messages] = await Promise.all([get(mailboxPath(user)), get(mailboxPath(user, 'messages'))]);
   const shared = isOwn() ? undefined : await get(mailboxPath(user, 'listeners'));
-  return { box, messages: messages.items.reverse(), listeners: shared?.listeners };
+  return { box, messages: messages.items.reverse(), listeners: shared?.listeners.map(localName) };
 }
 
 /** @param {Data} data */
@@ -64,7 +65,7 @@ export const draw = data => 'page' in data ? drawList(data) : drawMailbox(data.b
 
 /** @type {import('../listing.js').Column<Mailbox>[]} */
 const columns = [
-  ['Name', box => link(path('voicemail', box.username), box.name ?? box.username)],
+  ['Name', box => link(path('voicemail', box.username), displayName(box))],
   ['Extension', box => box.extension],
   ['New', box => box.new > 0 ? word(String(box.new), 'good') : '0'],
   ['Heard', box => String(box.heard)],
@@ -91,7 +92,7 @@ function drawMailbox(box, messages, listeners) {
   const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user and its listeners open it.';
   return [
     !isOwn() && backTo('/voicemail', 'Voice mail'),
-    head(`Mailbox of ${box.name ?? user}`),
+    head(`Mailbox of ${displayName(box)}`),
     panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
       : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),
     panel('Settings', h('ul', { class: 'rows' },
@@ -175,14 +176,14 @@ async function share(user, listeners) {
   const save = (/** @type {FormData} */ form) =>
     put(mailboxPath(user, 'listeners'), { listeners: String(form.get('listeners')).split(/[\s,]+/).filter(Boolean) });
   const input = field('Listeners', 'listeners', listeners.join(', '), { says });
-  if (await dialog(`Share the mailbox of ${user}`, input, 'Save', false, save)) toast('Saved.');
+  if (await dialog(`Share the mailbox of ${localName(user)}`, input, 'Save', false, save)) toast('Saved.');
 }
 
 /** @param {string} user */
 async function setPIN(user) {
   const attributes = { type: 'password', inputmode: 'numeric', autocomplete: 'off', required: true, says: '4 to 10 digits.' };
   const save = (/** @type {FormData} */ form) => put(mailboxPath(user, 'pin'), { pin: form.get('pin') });
-  if (await dialog(`PIN of ${user}`, field('New PIN', 'pin', '', attributes), 'Save', false, save)) toast('Saved.');
+  if (await dialog(`PIN of ${localName(user)}`, field('New PIN', 'pin', '', attributes), 'Save', false, save)) toast('Saved.');
 }
 
 /** @param {string} user */
@@ -192,5 +193,7 @@ async function uploadGreeting(user) {
     const file = /** @type {File} */ (form.get('file'));
     return request('POST', mailboxPath(user, 'greeting') + '?' + new URLSearchParams({ file: file.name }), file);
   };
-  if (await dialog(`Greeting of ${user}`, field('File', 'file', null, attributes), 'Upload', false, upload)) toast('Uploaded.');
+  if (await dialog(`Greeting of ${localName(user)}`, field('File', 'file', null, attributes), 'Upload', false, upload)) {
+    toast('Uploaded.');
+  }
 }

@@ -44,9 +44,10 @@ export function draw({ customer, accountPage, numberPage }) {
   const condition = 'It must have no accounts, access numbers, people, tokens or webhooks.';
   return [
     trail,
-    head(customer.name, button('Rename', () => rename(customer)), blockButton('customers', customer),
+    head(customer.name, button('Edit', () => change(customer)), blockButton('customers', customer),
       button('Remove', () => removeRestorable('customers', customer, condition), { class: 'danger' })),
-    h('p', { class: 'soft' }, customer.blockedBy && [word('Blocked', 'bad'), ' '], `Customer since ${day(customer.createdAt)}`),
+    h('p', { class: 'soft' }, customer.blockedBy && [word('Blocked', 'bad'), ' '], `Customer since ${day(customer.createdAt)}`,
+      customer.domain && ` · SIP domain ${customer.domain}`),
     links(customer, related, link(path('office', customer.id), 'Office settings', { class: 'button' })),
     actionPanel('Accounts', button('New account', () => addAccount(customer.name)),
       accounts.draw(accountPage, accountColumns(false), 'An account holds the balance that pays for rooms and calls. Add one first.')),
@@ -69,7 +70,7 @@ function links(customer, names, more) {
 }
 
 /** @param {Values} customer */
-async function rename(customer) {
-  const saved = await editObject(`Rename ${customer.name}`, fields, customer, values => edit(path('customers', customer.id), values));
+async function change(customer) {
+  const saved = await editObject(`Edit ${customer.name}`, fields, customer, values => edit(path('customers', customer.id), values));
   if (saved) toast('Saved.');
 }

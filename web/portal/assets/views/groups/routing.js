@@ -6,6 +6,7 @@ import { toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
 import { drawFields, editObject, readFields, text } from '../../editor.js';
 import { query } from '../../listing.js';
+import { localName } from '../../usernames.js';
 import { accountField, onlyAccount, userLabel } from '../office/frame.js';
 
 /** @typedef {import('../../editor.js').Field} Field */
@@ -50,8 +51,8 @@ async function suggestions(customer) {
   ]);
   return [
     groups.map(group => h('option', { value: group.name })),
-    users.map(user => h('option', { value: user.username }, userLabel(user))),
-    mailbox && users.map(user => h('option', { value: mailbox + user.username }, `Mailbox of ${userLabel(user)}`)),
+    users.map(user => h('option', { value: localName(user.username) }, userLabel(user))),
+    mailbox && users.map(user => h('option', { value: mailbox + localName(user.username) }, `Mailbox of ${userLabel(user)}`)),
   ];
 }
 

@@ -4,6 +4,7 @@ import { get, path } from '../../api.js';
 import { inputsOf } from '../../catalogue.js';
 import { picker, readAs, section } from '../../editor.js';
 import { query } from '../../listing.js';
+import { localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
@@ -46,7 +47,7 @@ export const destinations = filters => [{
   fields: [picker('SIP user', 'user', { path: '/sip-users', filters, name: u => u.username }, required)],
   async body(form) {
     const user = await get(path('sip-users', form.user));
-    return forward({ account: user.accountId, contact: `sip:${user.username}@${user.realm}` });
+    return forward({ account: user.accountId, contact: `sip:${localName(user.username)}@${user.realm}` });
   },
 }, {
   value: 'group', text: 'Ring group, queue, opening hours or menu', says: 'Calls are forwarded to the group. Its account pays.',

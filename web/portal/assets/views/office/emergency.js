@@ -5,6 +5,7 @@ import { ask, toast } from '../../dialogs.js';
 import { button, h, table } from '../../dom.js';
 import { checkbox, editObject, filled, list, section, text } from '../../editor.js';
 import { facts, panel } from '../../parts.js';
+import { localName } from '../../usernames.js';
 import { actions, pair } from '../pricing/common.js';
 import { mayChange } from './frame.js';
 
@@ -78,17 +79,18 @@ export function emergencyPanel(office, { routed, frontDesk = [], locations = {},
     ['Location', l => l.name],
     ['Address', l => joined('; ', addressOf(l), l.point, l.locationId && `id ${l.locationId}`)],
     ['Callback number', l => l.number],
-    ['Phones', l => joined('; ', l.networks?.join(', '), l.users?.join(', '), l.default && 'all others') || 'Softphones that choose it'],
+    ['Phones', l => joined('; ', l.networks?.join(', '), l.users?.map(localName).join(', '), l.default && 'all others') ||
+      'Softphones that choose it'],
     ['', l => mayChange() && h('div', { class: 'actions end' },
       button('Change location', () => changeLocation(office, all, l)), button('Remove', () => removeLocation(office, l.name)))],
   ];
   return panel('Emergency calls',
     facts([
       ['State', routed ? 'They go to a carrier.' : 'They do not connect, so keep another phone for them. The operator can add a route.'],
-      ['Front desk', frontDesk.join(', ') || 'Nobody is notified.'],
+      ['Front desk', frontDesk.map(localName).join(', ') || 'Nobody is notified.'],
     ]),
     warnings.length > 0 && h('p', { class: 'warn' }, warnings.join(' ')),
     table('', columns, all, 'Without a location, an emergency call carries no address.'),
     mayChange() && actions(button('New location', () => changeLocation(office, all)),
-      button('Set the front desk', () => changeFrontDesk(office, frontDesk))));
+      button('Set the front desk', () => changeFrontDesk(office, frontDesk.map(localName)))));
 }

@@ -5,6 +5,7 @@ import { h } from '../../dom.js';
 import { editObject, picker } from '../../editor.js';
 import { query } from '../../listing.js';
 import { link } from '../../parts.js';
+import { localName } from '../../usernames.js';
 
 /** @typedef {{id: string, name: string}} Customer */
 
@@ -88,4 +89,4 @@ export async function onlyAccount(customer) {
 }
 
 /** @type {(user: {username: string, name?: string, extension?: string}) => string} */
-export const userLabel = ({ username, name, extension }) => (name || username) + (extension ? ` (${extension})` : '');
+export const userLabel = ({ username, name, extension }) => (name || localName(username)) + (extension ? ` (${extension})` : '');

@@ -2,6 +2,7 @@
 
 import { dialog } from '../../dialogs.js';
 import { button, h } from '../../dom.js';
+import { addressRows } from '../../usernames.js';
 
 /**
  * copyButton gives its feedback itself, because a modal dialog covers toasts. Without HTTPS, it copies the selected text.
@@ -29,7 +30,7 @@ export function showOnce(title, advice, values) {
   return dialog(title, [h('p', null, advice), h('dl', { class: 'shown-once' }, rows)], 'Done');
 }
 
-/** @param {{server: string, username: string, password: string}} settings */
-export const showPhoneSettings = ({ server, username, password }) => showOnce('Phone settings',
+/** @param {{server: string, username: string, domain?: string, password: string}} settings */
+export const showPhoneSettings = settings => showOnce('Phone settings',
   'Enter these in the desk phone or softphone now. The password is not shown again.',
-  [['SIP server', server], ['Username', username], ['Password', password]]);
+  [...addressRows(settings), ['Password', settings.password]]);

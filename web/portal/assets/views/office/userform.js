@@ -5,6 +5,7 @@ import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
 import { editObject, filled, picker, removeObject, section, select } from '../../editor.js';
 import { changed } from '../../forms.js';
+import { displayName } from '../../usernames.js';
 import { telephone } from '../../words.js';
 import { accountField, isOperator, onlyAccount } from './frame.js';
 import { showPhoneSettings } from './secrets.js';
@@ -57,8 +58,8 @@ const rareFields = () => [
 
 /** @param {import('./frame.js').Customer} [customer] */
 export async function addUser(customer) {
-  const says = isOperator() ? 'The phone signs in with it. It is unique among all customers.'
-    : 'Such as ann. A suffix is added that makes it unique.';
+  const says = isOperator() ? 'The phone signs in with it. It is unique among all customers, or in its customer’s SIP domain.'
+    : 'Such as ann. Unless you have your own SIP domain, a suffix is added that makes it unique.';
   const fields = [
     nameField, inputs.one('username', { autocapitalize: 'none', autocomplete: 'off', says }),
     extensionField, accountField(customer?.id, payerHint), ...inputs.section('settings'), section('More settings', ...rareFields()),
@@ -79,7 +80,7 @@ export async function editUser(user) {
     pbx: false, pbxAddress: '', pbxSecondAddress: '', pbxTrustUdp: false, pbxChannels: 0, pbxFallback: '',
     ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
   };
-  const saved = await editObject(`Edit ${user.name ?? user.username}`, fields, old,
+  const saved = await editObject(`Edit ${displayName(user)}`, fields, old,
     values => edit(userPath(user), changed(old, values) ?? {}));
   if (!saved) return false;
   toast('Saved.');
@@ -90,7 +91,7 @@ export async function editUser(user) {
 
 /** @param {User} user */
 export async function resetPassword(user) {
-  const question = `Reset the password of ${user.name ?? user.username}?`;
+  const question = `Reset the password of ${displayName(user)}?`;
   if (!await ask(question, 'The user’s phones stop working until they have the new one.', 'Reset password', true)) return;
   await showPhoneSettings(await post(userPath(user, 'password')));
 }
@@ -98,6 +99,6 @@ export async function resetPassword(user) {
 /** @param {User} user */
 export async function removeUser(user) {
   const consequence = 'The user’s phones no longer ring, and its settings and voice messages are deleted.';
-  if (await removeObject(user.name ?? user.username, userPath(user), consequence)) location.hash = '/users';
+  if (await removeObject(displayName(user), userPath(user), consequence)) location.hash = '/users';
   return false;
 }

@@ -4,6 +4,7 @@ import { get, post } from '../../api.js';
 import { ask } from '../../dialogs.js';
 import { button, h, word } from '../../dom.js';
 import { copy, facts, head, panel } from '../../parts.js';
+import { addressRows } from '../../usernames.js';
 import { telephone } from '../../words.js';
 import { showOnce } from '../office/secrets.js';
 import { ownPath } from './user.js';
@@ -12,6 +13,7 @@ import { ownPath } from './user.js';
  * @typedef {object} Setup
  * @property {string} server
  * @property {string} username
+ * @property {string} [domain]
  * @property {string} [name]
  * @property {string} [extension]
  * @property {string} [number]
@@ -28,9 +30,9 @@ export const load = async () => get(await ownPath('setup'));
 async function resetPassword() {
   const consequence = 'Your phones stop working until you enter the new password in each of them. You also sign in here again.';
   if (!await ask('Create a new password?', consequence, 'Create password', true)) return false;
-  const { server, username, password } = await post(await ownPath('password'));
+  const settings = await post(await ownPath('password'));
   await showOnce('Your new password', 'Enter it in your phones, and keep it to sign in here. It is not shown again.',
-    [['SIP server', server], ['Username', username], ['Password', password]]);
+    [...addressRows(settings), ['Password', settings.password]]);
   return true;
 }
 
@@ -50,7 +52,9 @@ export const draw = setup => [
   panel('Phones online', setup.phones.length === 0 ? h('p', { class: 'empty' }, 'None. Enter the settings below in a desk phone or an app.')
     : h('ul', { class: 'rows' }, setup.phones.map(agent => h('li', null, word(agent || 'Phone', 'good'))))),
   panel('Phone settings',
-    facts([['SIP server', copyable(setup.server, 'the server')], ['Username', copyable(setup.username, 'the username')]]),
+    facts([['SIP domain', setup.domain && copyable(setup.domain, 'the domain')],
+        [setup.domain ? 'Outbound proxy' : 'SIP server', copyable(setup.server, 'the server')],
+        ['Username', copyable(setup.username, 'the username')]]),
     h('p', { class: 'soft' }, 'Your password cannot be shown. ', !setup.mayResetPassword && 'Ask your administrator for a new one.'),
     setup.mayResetPassword && h('div', { class: 'actions' }, button('New password', resetPassword))),
 ];

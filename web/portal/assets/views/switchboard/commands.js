@@ -5,6 +5,7 @@ import { button, h } from '../../dom.js';
 import { ask, dialog, toast } from '../../dialogs.js';
 import { field } from '../../forms.js';
 import { newKey } from '../../socket.js';
+import { localName } from '../../usernames.js';
 import { badge, colleaguesByName, partyOf } from './names.js';
 
 /** @typedef {import('./board.js').Board} Board */
@@ -141,7 +142,8 @@ export class Commands {
   #targetOf(text) {
     const colleagues = [...this.#board.colleagues.values()];
     const named = colleagues.filter(({ name }) => name?.toLowerCase() === text.toLowerCase());
-    const colleague = colleagues.find(c => c.username === text || c.extension === text) ?? (named.length === 1 ? named[0] : undefined);
+    const colleague = colleagues.find(c => [c.username, localName(c.username), c.extension].includes(text)) ??
+    (named.length === 1 ? named[0] : undefined);
     if (colleague) return { user: colleague.username };
     return /^[+*#\d][\d\s*#()/.-]*$/.test(text) ? { number: text } : { user: text };
   }

@@ -1,6 +1,7 @@
 // How the switchboard writes people and their states.
 
 import { h } from '../../dom.js';
+import { displayName, localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
 
 /** @typedef {import('./board.js').Board} Board */
@@ -18,8 +19,9 @@ const statuses = {
  */
 export function nameOf(board, address) {
   if (!address || address === 'anonymous') return 'Number withheld';
-  const colleague = board.colleagues.get(address) ?? [...board.colleagues.values()].find(c => c.extension === address);
-  if (colleague) return colleague.name || colleague.username;
+  const colleague = board.colleagues.get(address) ??
+    [...board.colleagues.values()].find(c => c.extension === address || localName(c.username) === address);
+  if (colleague) return displayName(colleague);
   return board.groups.find(group => group.extension === address)?.name ?? telephone(address);
 }
 
@@ -37,7 +39,7 @@ export const colleaguesByName = board => [...board.colleagues.values()]
  * A colleague's initials with a lamp, name, extension and status. A group has its kind as the status, and no lamp.
  * @param {Colleague} colleague
  */
-export function badge({ username, name = username, extension, status, note }) {
+export function badge({ username, name = localName(username), extension, status, note }) {
   const initials = name.split(/[^\p{L}\p{N}]+/u).filter(Boolean).slice(0, 2).map(word => [...word][0].toUpperCase()).join('');
   return h('span', { class: 'person' },
     h('span', { class: status in statuses ? `face lamp ${status}` : 'face', 'aria-hidden': 'true' }, initials),
