@@ -128,7 +128,8 @@ func New(c Config) *Engine {
 		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Silent: c.Cluster.Silent, Inside: e.hairpins,
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video, PBXs: e.PBXs,
 	})
-	e.Emergency = emergency.New(e.Node, emergency.Config{Directory: e.Directory, Dialer: e.Dialer, Registrar: e.Registrar, Caller: e.claimedUser})
+	e.Emergency = emergency.New(e.Node, emergency.Config{Directory: e.Directory, Dialer: e.Dialer, Registrar: e.Registrar,
+		Caller: e.claimedUser})
 	e.Register(emergency.Unavailable, emergency.Announcement{})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.Rosters = conferenceevent.Package{Node: e.Node, Focus: e.Focus, Directory: e.Directory}

@@ -18,7 +18,8 @@ func customersCommand() *cobra.Command {
 			removed := false
 			list := &cobra.Command{Use: "list", Short: "List customers", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)), "ID NAME CREATED REMOVED BLOCKED-BY DOMAIN",
+					return table(t.printer, client.List[v1.Customer](t, t.node, "/customers", pages(removed)),
+						"ID NAME CREATED REMOVED BLOCKED-BY DOMAIN",
 						func(v v1.Customer) []any { return []any{v.ID, v.Name, v.CreatedAt, v.RemovedAt, v.BlockedBy, v.Domain} })
 				})}
 			addRemoved(list, &removed)

@@ -7,7 +7,7 @@ var Customers = Table{Name: "customers", View: v1.Customer{}, Requests: []any{v1
 	{Path: "name", Kind: Text, Column: "name", Flag: "name", EditUsage: "new name",
 		Control: Control{Section: "settings", Label: "Name", Required: true}},
 	id,
-	{Path: "domain", Kind: Text, Column: "domain",
+	{Path: "domain", Kind: Text, Column: "sip domain",
 		Flag: "domain", Usage: "the customer's own SIP `DOMAIN`, such as acme.example.com; empty: none",
 		Control: Control{Section: "settings", Label: "SIP domain",
 			Hint: "Optional, such as acme.example.com. New SIP users are in it, so they can have names like 101."}},

@@ -147,7 +147,8 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 // inRealm rewrites an address in the customer's SIP domain to the one form in which numbers refer to users and groups.
 func inRealm(ctx context.Context, d *drafts.Draft, customer store.CustomerID, contact string) (string, error) {
 	c, err := d.Customer(ctx, store.Scope{}, customer)
-	if to, invalid := signaling.ReadContact(contact); invalid == nil && c.Domain != "" && to.User != "" && store.FoldDomain(to.Host) == c.Domain {
+	to, invalid := signaling.ReadContact(contact)
+	if invalid == nil && c.Domain != "" && to.User != "" && store.FoldDomain(to.Host) == c.Domain {
 		contact = "sip:" + to.User + "@" + d.Realm
 	}
 	return contact, err

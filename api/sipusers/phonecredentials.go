@@ -46,7 +46,8 @@ func (h phoneCredentials) get(ctx context.Context, _ *rest.None) (*phoneCredenti
 		return nil, err
 	}
 	ticket, password := websession.Issue(h.keys()[0], u, who.WebSession())
-	v := v1.PhoneCredentials{Username: u.Username, Login: screening.TicketLogin(u.Username, ticket), Realm: u.DigestRealm(), EndsAt: who.Until}
+	v := v1.PhoneCredentials{Username: u.Username, Login: screening.TicketLogin(u.Username, ticket), Realm: u.DigestRealm(),
+		EndsAt: who.Until}
 	v.PasswordHash, _ = screening.HA1(v.Login, v.Realm, password)
 	return &phoneCredentialsReply{"no-store", v}, nil
 }

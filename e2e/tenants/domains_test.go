@@ -167,7 +167,9 @@ func refuseDomains(w *world) {
 	} {
 		w.responds(f.token, "POST /sip-users", add(name), want)
 	}
-	for domain, want := range map[string]string{f.domain(): "^409", "conclave": "^422.*own name", "sip:a.example.com:5060": "^422.*host name"} {
+	for domain, want := range map[string]string{
+		f.domain(): "^409", "conclave": "^422.*own name", "sip:a.example.com:5060": "^422.*host name",
+	} {
 		w.responds("", "PATCH /customers/"+other.id, `{"domain":"`+domain+`"}`, want)
 	}
 	reseller := f.addToken(`"role":"reseller","customers":[%q]`, other.id).Secret

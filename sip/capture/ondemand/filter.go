@@ -140,7 +140,8 @@ func (f *Filter) matchesUser(user, host []byte) bool {
 // matchesLogin finds a user whose From is anonymous, or a caller ID.
 func (f *Filter) matchesLogin(headers []byte) bool {
 	domain := store.DomainOf(f.User)
-	return siptext.IsOneOf(siptext.Login(headers), store.LocalName(f.User)) && (domain == "" || bytes.Contains(headers, []byte(`"`+domain+`"`)))
+	return siptext.IsOneOf(siptext.Login(headers), store.LocalName(f.User)) &&
+		(domain == "" || bytes.Contains(headers, []byte(`"`+domain+`"`)))
 }
 
 // matchesNumber accepts any prefix before a number, such as a feature code or a carrier's, but not a plus sign with another country.
