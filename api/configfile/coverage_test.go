@@ -2,17 +2,21 @@ package configfile_test
 
 import (
 	"bytes"
+	"flag"
 	"fmt"
-	"regexp"
-	"testing"
-	"strings"
 	"maps"
+	"os"
+	"regexp"
 	"slices"
+	"strings"
+	"testing"
 
-	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
-	"github.com/conclave-voice/conclave/api/rest"
-	"github.com/conclave-voice/conclave/testenv/postgres"
+	"go.yaml.in/yaml/v4"
+
 	"github.com/conclave-voice/conclave/api/configfile"
+	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
+	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
 // notConfiguration has the operations that change something, and that no file uses. A path stands for all operations below it.
