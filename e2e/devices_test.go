@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/linphone"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 	"github.com/conclave-voice/conclave/testenv/node"
@@ -29,9 +30,9 @@ func TestLinphoneSetsItselfUp(t *testing.T) {
 	must(t, n.WaitReady(ctx))
 	command(t, ctx, n, "rules", "add", "digest", "--position", "1")
 	addUser(t, ctx, n, "ann", "conf1234")
-	command(t, ctx, n, "users", "add", "bob", "--account", "conf1234", "--name", `Bob "B" <&> Müller`)
+	command(t, ctx, n, "users", "edit", "bob", "--name", `Bob "B" <&> Müller`)
 	url := strings.TrimSpace(command(t, ctx, n, "devices", "add", "bob", "Mobile", "--vendor", "linphone"))
-	mobile := linphone.Start(t, linphone.Options{SetupURL: url, Tone: tone.Caller(1)})
+	mobile := linphone.Start(t, linphone.Options{SetupURL: url, CA: n.Certificate(), Tone: tone.Caller(1)})
 	hasPhones(t, ctx, n, "bob", 1)
 	addUser(t, ctx, n, "bob", "conf1234") // a new password
 
@@ -44,7 +45,7 @@ func TestLinphoneSetsItselfUp(t *testing.T) {
 		_, err := ann.Closed(ctx)
 		must(t, err)
 	}
-	must(t, mobile.CallAndWait(ctx, "ann", "127.0.0.1", func() error { rings(t, ctx, ann); return ann.Accept(ctx) }))
+	must(t, mobile.CallAndWait(ctx, "ann", n.SIP(), func() error { rings(t, ctx, ann); return ann.Accept(ctx) }))
 	talk()
 	must(t, mobile.Answer(ctx, func() error { return ann.Call(ctx, "bob", n.SIP()) }))
 	talk()
@@ -59,7 +60,7 @@ func TestLinphoneSetsItselfUp(t *testing.T) {
 	if status, text := (webClient{t, ctx, url, "127.0.0.1", ""}).send(http.MethodGet, "", "", http.Header{}); status != http.StatusNotFound {
 		t.Errorf("the revoked URL: %d %s", status, text)
 	}
-	if err := mobile.Call(ctx, "ann", "127.0.0.1"); err == nil || ctx.Err() != nil {
+	if err := mobile.Call(ctx, "ann", n.SIP()); err == nil || ctx.Err() != nil {
 		t.Fatalf("the revoked phone's call: %v", err)
 	}
 	must(t, ann.Dial(ctx, "bob", n.SIP()))
@@ -79,13 +80,13 @@ func TestLinphoneInADomainRingsByItsSecondServer(t *testing.T) {
 	must(t, n.WaitReady(ctx))
 	command(t, ctx, n, "rules", "add", "digest", "--position", "1")
 	addUser(t, ctx, n, "ann", "conf1234")
-	command(t, ctx, n, "customers", "edit", "Acme", "--domain", "acme.test")
-	addUser(t, ctx, n, "bob@acme.test", "conf1234")
-	url := strings.TrimSpace(command(t, ctx, n, "devices", "add", "bob@acme.test", "Mobile", "--vendor", "linphone"))
-	mobile := linphone.Start(t, linphone.Options{SetupURL: url, Tone: tone.Caller(1)})
-	hasPhones(t, ctx, n, "bob@acme.test", 1)
+	command(t, ctx, n, "customers", "edit", "Demo", "--domain", "acme.test")
+	addUser(t, ctx, n, "dan@acme.test", "conf1234")
+	url := strings.TrimSpace(command(t, ctx, n, "devices", "add", "dan@acme.test", "Mobile", "--vendor", "linphone"))
+	mobile := linphone.Start(t, linphone.Options{SetupURL: url, CA: n.Certificate(), Tone: tone.Caller(1)})
+	hasPhones(t, ctx, n, "dan@acme.test", 1)
 	ann := deskPhone(t, ctx, 0, "ann", n.SIP(), baresip.Options{})
-	must(t, mobile.Answer(ctx, func() error { return ann.Call(ctx, "bob", n.SIP()) }))
+	must(t, mobile.Answer(ctx, func() error { return ann.Call(ctx, "dan", n.SIP()) }))
 	must(t, mobile.Hears(ctx, tone.Caller(0), 500*time.Millisecond))
 	must(t, ann.Hears(ctx, tone.Caller(1), 500*time.Millisecond))
 }
@@ -95,10 +96,8 @@ func TestDevicesAreAddedInThePortal(t *testing.T) {
 	tools.Need(t, tools.QRReader)
 	ctx := within(t, 5*time.Minute)
 	n := startNode(t, ctx)
-	addUser(t, ctx, n, "bob", "conf1234")
-	a := signInOfficeAdmin(t, ctx, n)
-	a.Click("nav", "SIP users")
-	a.Click("main", "bob")
+	a := officeAdmin{browser.Start(t), t, ctx, browser.Axe(t)}
+	a.Open(n.API() + "/console/#/users/show/bob")
 	a.Click("main", "New device")
 	a.Type("dialog [name=name]", "Mobile")
 	a.Type("dialog [name=vendor]", "L")

@@ -89,7 +89,7 @@ addresses, always need a token, and replace the demo's password and codes with r
 	settings.Bind(cmd.Flags(), &config, &log, "domain", "acme-directory", "acme-roots", "self-signed", "public", "monitoring",
 		"data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
 		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
-		"hep-key-file", "trusted-proxies", "recording-ffmpeg",
+		"hep-key-file", "trusted-proxies", "recording-ffmpeg", "device-servers", "device-templates",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
 		"max-video-rate", "chat-file-size", "chat-file-space", "recognizer", "recognizer-key-file", "log-level", "log-json")
 	return cmd

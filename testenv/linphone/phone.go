@@ -35,8 +35,8 @@ type Options struct {
 	Colleague string
 	// Push has the parameters of RFC 8599 for its Contact, such as "pn-provider=fcm;pn-prid=1".
 	Push string
-	// SetupURL is that of its remote configuration, in place of a Registrar.
-	SetupURL string
+	// SetupURL is that of its remote configuration, in place of a Registrar. CA is the file with which it verifies that server.
+	SetupURL, CA string
 }
 
 // talkTime is the length of the audio that it sends.
@@ -104,7 +104,7 @@ func (o Options) configuration(port int) string {
 		lines = append(lines, "avpf=1", "[net]", "firewall_policy=ice")
 	}
 	if o.SetupURL != "" {
-		lines = append(lines, "[misc]", "config-uri="+o.SetupURL)
+		lines = append(lines, "[misc]", "config-uri="+o.SetupURL, "[sip]", "root_ca="+o.CA)
 	}
 	if o.Registrar != "" {
 		host, _, _ := strings.Cut(o.Registrar, ":")

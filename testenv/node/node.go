@@ -68,7 +68,7 @@ func Start(t testing.TB, o Options) *Node {
 		client: &http.Client{Transport: &http.Transport{DialContext: o.In.DialContext, DisableKeepAlives: true}, Timeout: 5 * time.Second}}
 	if o.HTTPS {
 		n.cert = filepath.Join(t.TempDir(), "api.crt")
-		selfsigned.Write(t, n.cert, n.cert+".key", time.Now().AddDate(1, 0, 0))
+		selfsigned.WriteNamed(t, n.cert, n.cert+".key", time.Now().AddDate(1, 0, 0))
 		n.client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{InsecureSkipVerify: true}
 	}
 	n.start()
@@ -146,6 +146,9 @@ func (n *Node) API() string {
 
 // Token is the one that commands use.
 func (n *Node) Token() string { return n.options.Token }
+
+// Certificate returns the file with that of HTTPS, or "".
+func (n *Node) Certificate() string { return n.cert }
 
 // DataDir is the directory with what the node keeps.
 func (n *Node) DataDir() string { return n.options.DataDir }

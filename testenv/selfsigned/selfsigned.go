@@ -27,6 +27,14 @@ func WriteAt(t testing.TB, cert, key string, until time.Time, address string) {
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
 }
 
+// WriteNamed is Write with the address also as a name, because Linphone's TLS library compares only names.
+func WriteNamed(t testing.TB, cert, key string, until time.Time) {
+	t.Helper()
+	const address = "127.0.0.1"
+	write(t, cert, key, &x509.Certificate{NotAfter: until, Subject: pkix.Name{CommonName: address}, DNSNames: []string{address},
+		IPAddresses: []net.IP{net.ParseIP(address)}, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
+}
+
 // WriteFor is like Write, but the certificate is for a DNS name alone, and clients can use it too.
 func WriteFor(t testing.TB, cert, key string, until time.Time, name string) {
 	t.Helper()
