@@ -65,20 +65,20 @@ func TestPBXCallsSurviveACrash(t *testing.T) {
 		f, out := in.firm(), in.outsider()
 		x, _ := f.kamailioPBX(doomed, "udp", registers)
 		x.edit("--pbx-channels", "2")
-		caller, called := out.via(doomed).calls(x.block+"17", x.party)
+		outside, called := out.via(doomed).calls(x.block+"17", x.party)
 		calling, callee := x.as(x.block+"18").calls(out.name, out)
 		out.isRefused(x.block+"19", 486)
-		before := []netip.AddrPort{caller.Remote(), called.Remote(), calling.Remote(), callee.Remote()}
+		before := []netip.AddrPort{outside.Remote(), called.Remote(), calling.Remote(), callee.Remote()}
 		afterwards = append(afterwards, func() {
 			in.await("all legs have moved", func() bool {
-				return caller.Remote() != before[0] && called.Remote() != before[1] && calling.Remote() != before[2] && callee.Remote() != before[3]
+				return outside.Remote() != before[0] && called.Remote() != before[1] && calling.Remote() != before[2] && callee.Remote() != before[3]
 			})
-			in.talk(called, caller)
+			in.talk(called, outside)
 			in.talk(calling, callee)
 			out.isRefused(x.block+"19", 486)
 			in.hangUp(called)
 			in.hangUp(calling)
-			in.ended(caller, callee)
+			in.ended(outside, callee)
 			f.pays(f.account, "0.30")
 			x.isCalled(out, x.block+"19")
 		})

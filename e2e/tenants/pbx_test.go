@@ -65,7 +65,7 @@ func (x *exchange) edit(flags ...string) {
 // awaitKnown waits until the node's replica has the address.
 func (x *exchange) awaitKnown() {
 	x.await("the node knows the PBX", func() bool {
-		_, err := x.try("nobody")
+		_, err := x.phone.Call(x.ctx, caller.Dial{To: x.sip, Number: "nobody"})
 		refused, is := errors.AsType[*caller.Refused](err)
 		return is && refused.Status == 404
 	})
@@ -231,14 +231,21 @@ func limitChannels(w *world) {
 
 func callEmergencyFromPBX(w *world) {
 	f, out := w.firm(), w.outsider()
-	x := f.pbx()
+	x, desk := f.exchange(), f.user()
 	service, sos := w.emergencyService()
 	own := x.block + "42"
 	f.locate("--number", own)
-	x.edit("--pbx-channels", "1", "--pbx-trust-udp=false", "--calls-out=false")
+	w.command("emergency", "front-desk", f.name, desk.name)
+	x.edit("--pbx-channels", "1", "--calls-out=false")
+	x.useAddress()
+	x.edit("--pbx-trust-udp=false")
 	out.calls(x.block+"01", x.party)
-	if _, far := x.as(own, "Privacy: id").calls(sos, service); far.Peer() != own || !strings.Contains(far.Invite(), "Weinhof") {
+	if _, far := x.as(own, "Privacy: id").calls(sos, service); far.Peer() != own {
 		w.Errorf("the service gets:\n%s", far.Invite())
+	}
+	w.await("the front desk knows", func() bool { return len(desk.line.Messages()) > 0 })
+	if text := desk.line.Messages()[0].Text; !strings.Contains(text, "Weinhof") {
+		w.Errorf("the front desk reads %q", text)
 	}
 	for range 11 { // more than a phone may make
 		if _, far := x.as(foreignNumber).calls(sos, service); far.Peer() != x.block+"00" {
