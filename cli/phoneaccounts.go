@@ -26,6 +26,7 @@ func addSIPUser(c *connection) *cobra.Command {
 
 func resetSIPPassword(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "reset-password USERNAME", Short: "Generate a new password for a SIP user and print it, once",
+		Long: "Its devices have their own passwords, and keep working; see conclave devices remove.",
 		Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
 			return sendAndPrint[v1.PhoneSettings](t, http.MethodPost, client.Path("sip-users", t.args[0], "password"), nil)

@@ -72,7 +72,7 @@ func (k LampKey) String() string {
 
 // DeviceCredential is the stored part of a device's URL and password.
 type DeviceCredential struct {
-	Tag DeviceTag `json:"Tag"`
+	Tag DeviceTag `json:"Tag"` // must come first; see credentialStart
 	// Sealed is the password, encrypted with the secret in the URL.
 	Sealed []byte `json:"Sealed"`
 	// The hashes are those of SIPUser.DeviceLogin, SIPUser.DigestRealm and the password.
@@ -125,24 +125,24 @@ func (d Devices) List() []Device {
 	return list
 }
 
+// credentialStart precedes each tag. No name can contain it, because JSON escapes quotes. SIP requests search for it, which spares
+// them decoding up to 300 lamp keys.
+const credentialStart = `{"Tag":"`
+
 // Tags returns those of the valid credentials.
 func (d Devices) Tags() (tags []DeviceTag) {
-	for _, device := range d.List() {
-		if tag := device.Credential.Tag; tag != "" {
-			tags = append(tags, tag)
-		}
+	for _, rest, found := strings.Cut(string(d), credentialStart); found; _, rest, found = strings.Cut(rest, credentialStart) {
+		tag, _, _ := strings.Cut(rest, `"`)
+		tags = append(tags, DeviceTag(tag))
 	}
 	return tags
 }
 
-// Tagged returns the device that has a credential.
-func (d Devices) Tagged(tag DeviceTag) (_ Device, found bool) {
-	for _, device := range d.List() {
-		if tag != "" && device.Credential.Tag == tag {
-			return device, true
-		}
-	}
-	return Device{}, false
+// Credential returns the valid credential with a tag.
+func (d Devices) Credential(tag DeviceTag) (c DeviceCredential, found bool) {
+	i := strings.Index(string(d), credentialStart+string(tag)+`"`)
+	found = i >= 0 && json.NewDecoder(strings.NewReader(string(d[i:]))).Decode(&c) == nil
+	return c, found
 }
 
 // Revoke returns the devices without some of their credentials.

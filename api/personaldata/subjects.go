@@ -132,7 +132,7 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 		return s, err
 	case home != "":
 		names := slices.Compact([]string{name, u.LocalName()})
-		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), names...).AlsoShownAs(u.Name), sipusers.View(u)}
+		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), names...).AlsoShownAs(u.Name), userWithDevices(u)}
 	case past.customer != "":
 		s.Subject, past.usernames = h.eraser.Salt().User(past.customer, ""), append(past.usernames, name)
 	case unlisted:
@@ -219,4 +219,18 @@ func (h subjects) removal(ctx context.Context, reach store.Scope, email string) 
 		}
 	}
 	return store.TrailEntry{}, nil
+}
+
+// exportedUser is a SIP user in an export.
+type exportedUser struct {
+	v1.SIPUser
+	Devices []v1.Device `json:"devices,omitempty"`
+}
+
+func userWithDevices(u store.SIPUser) exportedUser {
+	e := exportedUser{SIPUser: sipusers.View(u)}
+	for _, d := range u.Devices.List() {
+		e.Devices = append(e.Devices, sipusers.DeviceView(u, d))
+	}
+	return e
 }

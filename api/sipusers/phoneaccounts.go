@@ -40,8 +40,9 @@ func registerPhoneAccounts(s *rest.Server) {
 			"The setting customer-sip-users limits how many users a customer can add.",
 		Access: auth.Manager, Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, h.add)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users/{username}/password", ID: "reset-sip-password", Tag: "Callers",
-		Summary: "Generate a new password for a SIP user", Doc: "Only this response contains it. The old one stops working.",
-		Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}}, drafts.Handler(drafts.New(s), resetSIPPassword))
+		Summary: "Generate a new password for a SIP user",
+		Doc:     "Only this response contains it. The old one stops working. Devices have their own, and keep working.",
+		Access:  auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}}, drafts.Handler(drafts.New(s), resetSIPPassword))
 }
 
 // checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.

@@ -93,8 +93,10 @@ func phoneView(u store.SIPUser, b registrar.Binding) v1.Phone {
 	v := v1.Phone{Contact: signaling.WithoutPush(b.URI), Agent: b.Agent, Source: b.Flow.Remote.String(),
 		Transport: strings.ToLower(b.Flow.Network), Node: rest.PlaceView(b.Node), Until: b.Until.Truncate(time.Second)}
 	login, _ := registrar.LoginOf(u, b.Proof)
-	if device, found := u.Devices.Tagged(login.ByDevice); found {
-		v.Device = device.Name
+	for _, device := range u.Devices.List() {
+		if login.ByDevice != "" && device.Credential.Tag == login.ByDevice {
+			v.Device = device.Name
+		}
 	}
 	if b.Push != nil {
 		v.Push = b.Push.Provider

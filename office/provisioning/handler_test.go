@@ -168,6 +168,12 @@ func TestNamesStayText(t *testing.T) {
 	}
 }
 
+func TestANameIsNoYealinkMacro(t *testing.T) {
+	o := newOffice(t, nil)
+	o.user.Name = "%NULL%"
+	o.get(o.add(store.Yealink), 200, "display_name = ％NULL％")
+}
+
 func TestBadSettingsAreRefused(t *testing.T) {
 	for name, text := range map[string]string{
 		"poly.cfg": "", "yealink.cfg": "{{.Pasword}}", "snom.xml": "<a>", "linphone.xml": "<a>{{.Backup.Host}}</a>", "grandstream.xml": "{{",

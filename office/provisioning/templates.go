@@ -56,8 +56,11 @@ func (f format) escape(text string) string {
 	if f.isXML {
 		return html.EscapeString(text)
 	}
-	return text
+	return yealinkMacros.Replace(text)
 }
+
+// yealinkMacros replaces the signs of %NULL% and ${NAME} by their full-width forms, because the format has no escapes.
+var yealinkMacros = strings.NewReplacer("%NULL%", "％NULL％", "%EMPTY%", "％EMPTY％", "${", "＄{")
 
 //go:embed templates
 var builtIn embed.FS

@@ -4,9 +4,9 @@ import "github.com/conclave-voice/conclave/store"
 
 // deviceOwner returns the user as logged in by the device that the credentials name, and whether they are right. The user may be zero.
 func (c *credentials) deviceOwner(user store.SIPUser, method string) (_ store.SIPUser, right bool) {
-	device, found := user.Devices.Tagged(c.device)
-	ha1 := c.algorithm.ha1(store.SIPUser{HA1MD5: device.Credential.HA1MD5, HA1SHA256: device.Credential.HA1SHA256})
-	user.ByDevice = device.Credential.Tag
+	stored, found := user.Devices.Credential(c.device)
+	ha1 := c.algorithm.ha1(store.SIPUser{HA1MD5: stored.HA1MD5, HA1SHA256: stored.HA1SHA256})
+	user.ByDevice = stored.Tag
 	return user, c.proves(ha1, method) && found
 }
 

@@ -49,9 +49,9 @@ func Grants(tables []Table) (grants []Grant) {
 		for _, c := range t.Changes {
 			differs := func(column string) bool { return value(c.Before, column) != value(c.After, column) }
 			name := text(c.Row(), "name")
-			if GrantKind(t.Name) == SIPUser && differs("devices") {
-				kept := store.Devices(text(c.After, "devices")).Tags()
-				for _, tag := range store.Devices(text(c.Before, "devices")).Tags() {
+			if GrantKind(t.Name) == SIPUser && differs(devicesColumn) {
+				kept := store.Devices(text(c.After, devicesColumn)).Tags()
+				for _, tag := range store.Devices(text(c.Before, devicesColumn)).Tags() {
 					if !slices.Contains(kept, tag) {
 						grants = append(grants,
 							Grant{Kind: Device, Key: string(tag), Name: text(c.Before, "username"), Realm: text(c.Before, "realm"), Revoked: true})

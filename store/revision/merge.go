@@ -67,7 +67,10 @@ func (l Layout) Merge(c Change, current Row, later Later) (next Row, conflict bo
 func (l Layout) update(c Change, current Row, later Later) (next Row, conflict bool) {
 	next = slices.Clone(current)
 	for _, column := range l.Changed(c) {
-		switch i := slices.Index(l.Columns, column); {
+		i := slices.Index(l.Columns, column)
+		switch revoked := (revocations{devicesIn(c.Before[i]), devicesIn(c.After[i])}); {
+		case column == devicesColumn && revoked.areAll():
+			next[i] = string(revoked.apply(devicesIn(current[i])))
 		case current[i] == c.After[i] || later.Replayed.has(column):
 		case current[i] != c.Before[i] || later.Made.has(column):
 			return current, true

@@ -92,7 +92,8 @@ export async function editUser(user) {
 /** @param {User} user */
 export async function resetPassword(user) {
   const question = `Reset the password of ${displayName(user)}?`;
-  if (!await ask(question, 'The user’s phones stop working until they have the new one.', 'Reset password', true)) return;
+  const consequence = 'The user’s phones stop working until they have the new one. Its devices keep working until you remove them.';
+  if (!await ask(question, consequence, 'Reset password', true)) return;
   await showPhoneSettings(await post(userPath(user, 'password')));
 }
 

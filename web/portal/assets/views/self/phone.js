@@ -28,7 +28,8 @@ export const every = 5000;
 export const load = async () => get(await ownPath('setup'));
 
 async function resetPassword() {
-  const consequence = 'Your phones stop working until you enter the new password in each of them. You also sign in here again.';
+  const consequence = 'Your phones stop working until you enter the new password in each of them. You also sign in here again. ' +
+    'A phone that was set up by a URL or a QR code keeps working: if it is lost, ask your manager to remove it.';
   if (!await ask('Create a new password?', consequence, 'Create password', true)) return false;
   const settings = await post(await ownPath('password'));
   await showOnce('Your new password', 'Enter it in your phones, and keep it to sign in here. It is not shown again.',

@@ -1,0 +1,39 @@
+package revision
+
+import (
+	"slices"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// devicesColumn has all devices of a SIP user.
+const devicesColumn = "devices"
+
+// revocations is a change of that column. Its removals and new credentials are replayed device by device, because otherwise a later
+// edit of any other device would be a conflict, and leave a stolen phone's credential valid.
+type revocations struct{ before, after store.Devices }
+
+func devicesIn(value any) store.Devices {
+	text, _ := value.(string)
+	return store.Devices(text)
+}
+
+// areAll reports whether the change has done nothing else.
+func (r revocations) areAll() bool { return r.apply(r.before) == r.after }
+
+// apply leaves a device alone that has got another credential since.
+func (r revocations) apply(current store.Devices) store.Devices {
+	var next []store.Device
+	before, after := r.before.List(), r.after.List()
+	for _, d := range current.List() {
+		if slices.ContainsFunc(before, func(old store.Device) bool { return old.ID == d.ID && old.Credential.Tag == d.Credential.Tag }) {
+			i := slices.IndexFunc(after, func(kept store.Device) bool { return kept.ID == d.ID })
+			if i < 0 {
+				continue
+			}
+			d.Credential = after[i].Credential
+		}
+		next = append(next, d)
+	}
+	return store.DevicesOf(next)
+}
