@@ -94,9 +94,13 @@ func (d *Dialer) withCallerID(ctx context.Context, user *store.SIPUser, a store.
 	if user == nil {
 		err = d.present(ctx, &in, a, t)
 	} else {
+		number := user.Number
+		if user.PBX.Enabled {
+			number = d.config.PBXs.MainNumber(ctx, store.OwnedUser{SIPUser: *user, CustomerID: a.CustomerID})
+		}
 		in, _, err = d.secondLeg(ctx, d.BridgeTo(t), store.CallerIdentity{
 			Name: user.Name, Number: user.LocalName(), User: user.Username, Customer: a.CustomerID,
-			Outside: user.Number, Withheld: t.Grant.Withheld,
+			Outside: number, Withheld: t.Grant.Withheld,
 		})
 	}
 	if err != nil || !t.IsNumber() {

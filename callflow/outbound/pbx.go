@@ -3,6 +3,7 @@ package outbound
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -74,8 +76,11 @@ func (a *attempt) pbxContacts() (all []pbxContact) {
 
 // ringPBX tries one contact after the other, until one speaks for the called extension.
 func (a *attempt) ringPBX(ctx context.Context) (answered bool) {
-	c := a.call
-	if a.dialer.config.PBXs.TakeChannel(ctx, c, a.pbx.SIPUser) != nil {
+	c, user := a.call, a.pbx.SIPUser
+	if user.PBX.Channels > 0 && slices.ContainsFunc(a.in.shown.Headers, func(h store.Header) bool { return h.Name == identity.Replaces }) {
+		user.PBX.Channels *= 2 // each call may be replaced by one, and then ends
+	}
+	if a.dialer.config.PBXs.TakeChannel(ctx, c, user) != nil {
 		c.Row.Cause = store.CauseBusy
 		c.Step(pbx.Step, call.Refused, pbx.NoChannel(a.pbx.PBX))
 		return false
@@ -85,13 +90,19 @@ func (a *attempt) ringPBX(ctx context.Context) (answered bool) {
 	r, contacts := a.pbxRequest(), a.pbxContacts()
 	c.ShowCallee(&r)
 	c.Row.Cause = store.CauseError
-	for i, to := range contacts {
-		silence := pbxSilence
-		if i == len(contacts)-1 {
+	for i, last := 0, len(contacts)-1; i < len(contacts); i++ {
+		to, silence := contacts[i], pbxSilence
+		if i == last {
 			silence = a.in.shown.Emergency.Timeout(lastPBXSilence)
 		}
 		err := a.dialPBX(ctx, r, to, silence)
 		outcome, status, reason := trunk.OutcomeOf(err)
+		if status == 403 || status == 433 { // the PBX works, and bars this caller
+			outcome = trunk.Declined
+		}
+		if i == 0 && last > 0 && errors.Is(err, signaling.ErrTimeout) { // it may only have stalled
+			contacts = append(contacts, to)
+		}
 		c.Row.Transport, c.Row.SIPStatus, c.Row.Cause = strings.ToLower(to.Flow.Network), status, CauseOf(outcome)
 		c.Step(pbx.Step, string(outcome), strings.TrimSuffix(r.To.User+" at "+to.Flow.Remote.String()+": "+reason, ": "))
 		if err == nil {

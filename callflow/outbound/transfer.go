@@ -52,6 +52,9 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 			// It gets the stay of a dialled call when it has joined.
 			in.Room.AccountID, in.Waiting.covered, in.Waiting.asNew = target.Account(), true, true
 		}
+		if t.Replaces.URI != "" && target.User.PBX.Enabled { // the other call is nowhere else
+			in.Delivery = DeliverBack
+		}
 		in.Caller = d.transferee(ctx, t, target, in.Room.CustomerID)
 		_, err = d.Invite(ctx, in)
 	}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -16,18 +18,18 @@ import (
 
 // At returns the PBX from whose address an INVITE has come. For other addresses it only reads memory.
 func (s *Service) At(ctx context.Context, in *signaling.Invite) (_ store.SIPUser, found bool) {
-	var matches []store.SIPUser
+	var matches []store.OwnedUser
 	for _, name := range s.Directory.PBXsAt(in.Source().Addr()) {
 		u, customer := s.Directory.User(ctx, name)
 		if customer != "" && slices.ContainsFunc(u.PBX.Addresses(), func(a store.PBXAddress) bool { return isSource(a, in.Flow()) }) {
-			matches = append(matches, u)
+			matches = append(matches, store.OwnedUser{SIPUser: u, CustomerID: customer})
 		}
 	}
 	// Two users can have one host if changes were replayed into a restored database. Neither must pay for the other.
 	if len(matches) != 1 || in.Transport() != "UDP" && s.isNeighbour(ctx, in, matches[0]) {
 		return store.SIPUser{}, false
 	}
-	return matches[0], true
+	return matches[0].SIPUser, true
 }
 
 // isSource reports whether a flow comes from an address. A connection may come from any port. A WebSocket never matches, because any web
@@ -38,20 +40,25 @@ func isSource(a store.PBXAddress, f signaling.Flow) bool {
 		(f.Network != "UDP" || at.Port() == f.Remote.Port())
 }
 
-// isNeighbour reports whether an INVITE from a PBX's host seems to be that of another user behind the same NAT.
-func (s *Service) isNeighbour(ctx context.Context, in *signaling.Invite, u store.SIPUser) bool {
+// isNeighbour reports whether an INVITE from a PBX's host may be that of another user behind the same NAT, who then needs its password.
+// An extension of the PBX may well have some user's name, such as 101, and its emergency call must not be challenged for that.
+func (s *Service) isNeighbour(ctx context.Context, in *signaling.Invite, u store.OwnedUser) bool {
 	name := s.Claimed(in.Origin)
-	if name == u.Username {
+	sameFlow := func(b registrar.Binding) bool { return b.Flow == in.Flow() }
+	switch {
+	case name == u.Username:
 		return false
-	}
-	if len(in.Authorization()) > 0 || s.Registrar.IsPhoneOf(name, in.Flow()) {
+	case len(in.Authorization()) > 0, slices.ContainsFunc(s.Registrar.Bindings.Of(name, s.Node.Clock.Now()), sameFlow):
+		return true
+	case cmp.Or(s.Registered(ctx, in), u.Username) != u.Username:
+		return true
+	case store.IsUrgent(ctx), s.screen(ctx, in, u, func() string { return "" }).own != "":
+		return false
+	case s.Registrar.IsPhoneOf(name, in.Flow()), strings.EqualFold(in.From().User, call.Anonymous):
 		return true
 	}
-	// An extension of the PBX may well have some user's name, and its emergency call must not be challenged for that.
-	if _, customer := s.Directory.Logins.User(s.Directory.Realm, name); customer != "" && !store.IsUrgent(ctx) {
-		return true
-	}
-	return cmp.Or(s.Registered(ctx, in), u.Username) != u.Username
+	_, customer := s.Directory.Logins.User(s.Directory.Realm, name)
+	return customer != "" && !s.Node.Country.Read(name).Known()
 }
 
 // Registered returns the name of the PBX that has the number in an INVITE's From, if it has registered from the same source, or "".
@@ -82,7 +89,7 @@ type Network interface {
 	ListCarriers(context.Context, store.Page) ([]store.Carrier, error)
 }
 
-// CheckAddresses returns store.ErrConflict if calls from an address of a PBX could be a carrier's. It resolves no host names, and rules
+// CheckAddresses returns store.ErrInvalid if calls from an address of a PBX could be a carrier's. It resolves no host names, and rules
 // change, so each call is checked too.
 func CheckAddresses(ctx context.Context, n Network, p store.PBX) error {
 	rules, err := n.ListCallRules(ctx)
@@ -96,11 +103,11 @@ func CheckAddresses(ctx context.Context, n Network, p store.PBX) error {
 	for _, a := range p.Addresses() {
 		at := a.AddrPort()
 		if i := slices.IndexFunc(carriers, func(c store.Carrier) bool { return trunk.HasAddress(c, at) }); i >= 0 {
-			return fmt.Errorf("%w: %s is the address of the carrier %s; let the PBX register instead", store.ErrConflict, a.Host, carriers[i].Name)
+			return fmt.Errorf("%w PBX address %s: the carrier %s has it; let the PBX register instead", store.ErrInvalid, a.Host, carriers[i].Name)
 		}
 		if rule := TrustingRule(rules, screening.Caller{Source: at, Transport: a.Transport}); rule != nil {
-			return fmt.Errorf("%w: call rule %d trusts %s as a carrier; narrow that rule, or put one before it: "+
-				"conclave rules add digest --source %s --position N", store.ErrConflict, rule.Position, a.Host,
+			return fmt.Errorf("%w PBX address: call rule %d trusts %s as a carrier; narrow that rule, or put one before it: "+
+				"conclave rules add digest --source %s --position N", store.ErrInvalid, rule.Position, a.Host,
 				netip.PrefixFrom(at.Addr(), at.Addr().BitLen()))
 		}
 	}

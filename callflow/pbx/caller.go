@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"regexp"
+	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -12,6 +14,9 @@ import (
 
 // maxDiversions of a forwarded call are searched for a number of the PBX.
 const maxDiversions = 5
+
+// hasNumber matches a text with more digits than an extension has.
+var hasNumber = regexp.MustCompile(`(\pN\PN*){7}`)
 
 // caller is the call.Part of a call from a PBX. It keeps the verdict on the caller ID until the dial plan has shown whether this is an
 // emergency call, which is never refused.
@@ -42,31 +47,34 @@ func Presented(c *call.Call) string {
 func (s *Service) Identify(ctx context.Context, c *call.Call, in *signaling.Invite, user store.SIPUser) {
 	_, customer := s.Directory.User(ctx, user.Username)
 	u := store.OwnedUser{SIPUser: user, CustomerID: customer}
-	main := s.MainNumber(ctx, u)
+	main := sync.OnceValue(func() string { return s.MainNumber(ctx, u) }) // it may scan all numbers
 	var p *caller
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) {
 		p = s.screen(ctx, in, u, main)
 		return p.foreign != "" && !p.forwarded && !store.IsUrgent(ctx)
 	})
 	c.Attach(p)
-	c.Party.Trusted, c.Party.Outside, c.Party.Name, c.Row.From = false, cmp.Or(p.own, main), user.Name, user.LocalName()
+	c.Party.Trusted, c.Party.Outside, c.Party.Name, c.Row.From = false, p.own, user.Name, user.LocalName()
+	if p.own == "" {
+		c.Party.Outside = main()
+	}
 	if c.Party.Outside != "" {
 		c.Row.From = "+" + c.Party.Outside
 	}
-	// A callee would take a display name of digits for the caller ID.
-	if name := call.Readable(in.From().Display); name != "" && p.foreign == "" && !s.Node.Country.Read(name).Known() {
+	// A callee would take a number in the display name for the caller ID.
+	if name := call.Readable(in.From().Display); name != "" && p.foreign == "" && !hasNumber.MatchString(name) {
 		c.Party.Name = name
 	}
 }
 
 // screen sorts the numbers that an INVITE names. Some PBXs put the main number into From and the extension's number into
 // P-Asserted-Identity, and others do the opposite. So the main number yields to any other.
-func (s *Service) screen(ctx context.Context, in *signaling.Invite, u store.OwnedUser, main string) *caller {
+func (s *Service) screen(ctx context.Context, in *signaling.Invite, u store.OwnedUser, main func() string) *caller {
 	diversions := in.Diversions()
 	p := &caller{user: u, forwarded: len(diversions) > 0}
 	isOwn := func(text string) bool {
 		own, err := s.OwnNumber(ctx, u, text)
-		if own != "" && (p.own == "" || p.own == main) {
+		if own != "" && (p.own == "" || own != p.own && p.own == main()) {
 			p.own = own
 		}
 		p.err = cmp.Or(p.err, err)
@@ -97,8 +105,8 @@ func (s *Service) Admit(ctx context.Context, c *call.Call) *call.Rejection {
 	case p.err != nil:
 		return c.StoreFailed(Step, p.err)
 	case p.foreign != "" && !p.forwarded:
-		return p.refuse(c, 403, store.CauseRefused,
-			fmt.Sprintf("the caller ID %.32s is not a number of this PBX; present one of its own, or add Diversion to a forwarded call", p.foreign))
+		const why = "the caller ID %.32s is not a number of this PBX; present one of its own, or add Diversion to a forwarded call"
+		return p.refuse(c, 403, store.CauseRefused, fmt.Sprintf(why, p.foreign))
 	case c.Target.Feature.Feature != "": // one extension could forward the calls of all
 		return p.refuse(c, 403, store.CauseRefused, "a PBX cannot dial feature codes")
 	case s.TakeChannel(ctx, c, p.user.SIPUser) != nil:

@@ -87,4 +87,12 @@ func TestPBXCallsSurviveACrash(t *testing.T) {
 	for _, check := range afterwards {
 		check()
 	}
+
+	t.Log("a PBX needs no database")
+	f, out := in.firm(), in.outsider()
+	x := f.pbx()
+	in.must(in.database.Kill())
+	x.isCalled(out, x.block+"20")
+	x.as(x.block+"21").presents(out, x.block+"21")
+	x.as(foreignNumber).isRefused(out.name, 403)
 }

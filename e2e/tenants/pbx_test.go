@@ -23,7 +23,7 @@ func TestPBXTrunks(t *testing.T) {
 		"caller IDs": screenCallerIDs, "second address": trySecondAddress, "fallback": fallBackFromPBX, "channels": limitChannels,
 		"emergency": callEmergencyFromPBX, "fax": faxWithPBX, "transfer": transferFromPBX, "two customers": keepPBXsApart,
 		"forged datagram": challengeDatagrams, "carriers": keepPBXsFromCarriers, "bulk registration": registerInBulk,
-		"transfer inside": transferInsidePBX, "domain": usePBXInDomain,
+		"transfer inside": transferInsidePBX, "domain": usePBXInDomain, "neighbours over TCP": tellPBXFromNeighbours,
 	}, "--country", "DE")
 }
 
@@ -141,6 +141,9 @@ func screenCallerIDs(w *world) {
 	}
 	x.as(own, header("P-Asserted-Identity", main)).presents(out, own)
 	x.as("101").presents(out, main)
+	if said := w.command("routes", "show", out.name, "--user", x.name); !strings.Contains(said, main) {
+		w.Errorf("the explanation lacks the main number:\n%s", said)
+	}
 	x.as(foreignNumber, header("Diversion", own)).presents(out, own)
 	x.as(foreignNumber, header("Diversion", foreignNumber)).presents(out, main)
 	private := x.as("anonymous", "P-Asserted-Identity: <tel:"+own+">", "Privacy: id").presents(out, "anonymous")
@@ -200,7 +203,7 @@ func fallBackFromPBX(w *world) {
 	w.send(f.token, "PATCH /sip-users/"+x.name, `{"pbxFallback":%q}`, "0"+mobile.name[3:])
 	fallsBack()
 	x.useAddress()
-	for _, status := range []int{486, 404, 480, 603} {
+	for _, status := range []int{486, 403, 404, 480, 603} {
 		w.during(x.rejects(status), func() { out.isRefused(number, status) })
 	}
 	w.during(x.rejects(500), fallsBack)
@@ -282,7 +285,11 @@ func transferFromPBX(w *world) {
 		w.Errorf("the transfer goes to %s", far.Called())
 	}
 	w.talk(far, near)
-	w.must(w.transfers(far, target.name, target).AwaitTone(w.ctx, outsideTone, 200*time.Millisecond))
+	far = w.transfers(far, target.name, target)
+	if far.Peer() != out.name {
+		w.Errorf("the target sees %s", far.Peer())
+	}
+	w.must(far.AwaitTone(w.ctx, outsideTone, 200*time.Millisecond))
 	w.hangUp(near)
 	f.pays(f.account, "0.30")
 }
@@ -290,6 +297,7 @@ func transferFromPBX(w *world) {
 func transferInsidePBX(w *world) {
 	f, out := w.firm(), w.outsider()
 	x, extension := f.pbx(), f.exchange()
+	x.edit("--pbx-channels", "1")
 	near, far := out.calls(x.block+"01", x.party)
 	inside, _ := x.via(extension.phone.Local()).calls("102", extension.party)
 	var next *caller.Call
@@ -314,7 +322,7 @@ func usePBXInDomain(w *world) {
 
 func (x *exchange) cannotHave(field, address, because string) {
 	x.Helper()
-	if status, text := x.ask("", "PATCH /sip-users/"+x.name, `{%q:%q}`, field, address); status != 409 || !strings.Contains(text, because) {
+	if status, text := x.ask("", "PATCH /sip-users/"+x.name, `{%q:%q}`, field, address); status/100 != 4 || !strings.Contains(text, because) {
 		x.Errorf("%s %s: %d %s", field, address, status, text)
 	}
 }
@@ -324,6 +332,7 @@ func keepPBXsApart(w *world) {
 	x, y := a.pbx(), b.pbx()
 	y.cannotHave("pbxSecondAddress", a.host+":5080;transport=tcp", x.name)
 	x.as(y.block+"01").isRefused(out.name, 403)
+	x.cannotHave("account", b.account, "remove its addresses")
 	x.isRefused(y.name, 404)
 	b.host = a.host // behind the same NAT
 	near, _ := b.user().calls(out.name, out)
@@ -338,6 +347,35 @@ func keepPBXsApart(w *world) {
 	w.send("", "DELETE /sip-users/"+x.name, "")
 	x.isRefused(out.name, 401)
 	y.edit("--pbx-second-address", x.phone.Local().String())
+}
+
+func tellPBXFromNeighbours(w *world) {
+	a, b, out := w.firm(), w.firm(), w.outsider()
+	x := a.exchange()
+	x.phone = x.openTCP(a.host)
+	x.edit("--pbx-address", a.host+";transport=tcp")
+	x.awaitKnown()
+	w.send("", "PUT /sip-users/4711", `{"account":%q,"password":%q}`, b.account, password)
+	b.host = a.host
+	ann := b.user()
+	ann.phone = w.openTCP(a.host)
+	for _, from := range []string{ann.name, "anonymous"} {
+		ann.from = from
+		ann.presents(out, "anonymous")
+	}
+	x.as("4711").presents(out, x.block+"00")
+	a.pays(a.account, "0.30")
+	b.pays(b.account, "0.60")
+}
+
+func (w *world) openTCP(host string) *caller.Phone {
+	from := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(host)}}
+	p, err := caller.Open(caller.Options{
+		Address: netip.MustParseAddr(host), Tones: []int{outsideTone, phoneTone}, Transport: caller.TCP, Dial: from.DialContext,
+	})
+	w.must(err)
+	w.Cleanup(func() { w.must(p.Close()) })
+	return p
 }
 
 func challengeDatagrams(w *world) {
@@ -375,7 +413,8 @@ func registerInBulk(w *world) {
 	x.line = x.phone.Gateway(caller.Account{Server: w.sip, User: x.name, Password: password, Tone: phoneTone})
 	register := func(p *party, want int) {
 		contact := fmt.Sprintf("Contact: <sip:%s;bnc;line=7>", p.phone.Local())
-		if res, err := p.line.Send(w.ctx, "REGISTER", p.name, "", "Require: gin", "Proxy-Require: gin", contact); err != nil || res.StatusCode != want {
+		res, err := p.line.Send(w.ctx, "REGISTER", p.name, "", "Require: gin", "Proxy-Require: gin", contact)
+		if err != nil || res.StatusCode != want {
 			w.Fatalf("the REGISTER of %s gets %v, %v", p.name, res, err)
 		}
 	}

@@ -132,16 +132,19 @@ func (v *grantSet) has(kind revision.GrantKind, key string) bool {
 
 func (v *grantSet) hasDevice(tag store.DeviceTag) bool { return v.has(revision.Device, string(tag)) }
 
+func (v *grantSet) hasPBXSource(key string) bool { return v.has(revision.PBXSource, key) }
+
 // revokesDeviceOf reports whether a user still has the credential of a revoked device.
 func (v *grantSet) revokesDeviceOf(u *store.SIPUser) bool {
 	return len(*v.known.Load()) > 0 && slices.ContainsFunc(u.Devices.Tags(), v.hasDevice)
 }
 
-// user gives a user its newest digests, and takes those of revoked devices away. It reports false if the user is removed.
+// user gives a user its newest digests, and takes revoked devices and PBX addresses away. It reports false if the user is removed.
 func (v *grantSet) user(u *store.SIPUser) bool {
 	if v.revokesDeviceOf(u) {
 		u.Devices = u.Devices.Revoke(v.hasDevice)
 	}
+	u.PBX = revision.UnrevokedPBX(u, v.hasPBXSource)
 	for number := int64(0); ; { // the password may have changed several times
 		g, found := v.find(revision.SIPUser, u.HA1SHA256)
 		switch {

@@ -40,6 +40,9 @@ func lackedChange(ctx context.Context, copied Reads, g revision.Grant) (change s
 	case revision.Device:
 		u, err := copied.SIPUser(ctx, g.Realm, g.Name)
 		return "the revocation of a device of user", err == nil && slices.Contains(u.Devices.Tags(), store.DeviceTag(g.Key))
+	case revision.PBXSource:
+		u, _ := copied.SIPUser(ctx, g.Realm, g.Name) // a missing user has no address
+		return "the revocation of an address of PBX", revision.UnrevokedPBX(&u, func(key string) bool { return g.Revoked && key == g.Key }) != u.PBX
 	case revision.Account:
 		a, err := copied.Account(ctx, store.Scope{}, store.AccountID(g.Key))
 		return "the block or removal of account", err == nil && g.Revoked && !a.Blocked

@@ -95,7 +95,7 @@ func (v *revocations) hasObserved(row any) (found bool) {
 	switch row := row.(type) {
 	case store.SIPUser:
 		_, found = v.observed.find(revision.SIPUser, row.HA1SHA256)
-		found = found || v.observed.revokesDeviceOf(&row)
+		found = found || v.observed.revokesDeviceOf(&row) || revision.UnrevokedPBX(&row, v.observed.hasPBXSource) != row.PBX
 	case store.APIToken:
 		_, found = v.observed.find(revision.Token, row.Hash)
 	}

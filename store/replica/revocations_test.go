@@ -210,3 +210,20 @@ func TestARevokedDeviceIsRefusedBeforeTheReplicaKnows(t *testing.T) {
 		t.Errorf("user %+v, %v; login %+v", user, err, login)
 	}
 }
+
+func TestARemovedPBXAddressIsRefusedDuringAnOutage(t *testing.T) {
+	w, ctx := newWorld(t), t.Context()
+	kept := store.PBX{Enabled: true, Address: store.PBXAddress{Host: "192.0.2.1", Port: 5060, Transport: "udp"}}
+	all := kept
+	all.Second, all.TrustUDP = store.PBXAddress{Host: "192.0.2.2", Port: 5060, Transport: "tcp"}, true
+	w.user.PBX = all
+	w.must(w.source.PutSIPUser(ctx, w.user))
+	r := w.learning()
+	for _, want := range []store.PBX{kept, all} {
+		w.user.PBX = want
+		w.must(w.source.PutSIPUser(ctx, w.user))
+		if user, err := NewReader(w.source, r, &guard{unavailable: true}).SIPUser(ctx, "r", "ann"); err != nil || user.PBX != want {
+			t.Errorf("got %+v, %v; want %+v", user.PBX, err, want)
+		}
+	}
+}

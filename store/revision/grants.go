@@ -58,6 +58,9 @@ func Grants(tables []Table) (grants []Grant) {
 					}
 				}
 			}
+			if GrantKind(t.Name) == SIPUser {
+				grants = append(grants, pbxGrants(c, value)...)
+			}
 			switch kind := GrantKind(t.Name); {
 			case kind == Token && c.Before != nil && differs("hash"):
 				grants = append(grants, Grant{Kind: kind, Name: name, Key: text(c.Before, "hash"), Revoked: true})

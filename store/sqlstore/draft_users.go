@@ -89,6 +89,9 @@ func (p *userDraft) RenameSIPUser(ctx context.Context, username string, u store.
 
 // checkUser checks a new or changed user against the other rows.
 func (p *userDraft) checkUser(old store.SIPUser, u *store.SIPUser) error {
+	if len(addedHosts(old, *u)) < len(u.PBX.Addresses()) && p.owned(old).CustomerID != p.owned(*u).CustomerID {
+		return fmt.Errorf("%w account: another customer would pay for the calls of this PBX; remove its addresses first", store.ErrInvalid)
+	}
 	return cmp.Or(p.d.needAccount(u.AccountID), p.checkNumber(old, *u), p.checkName(old, *u), p.pbxHosts.checkFree(old, *u),
 		p.claimExtension(old, u))
 }
