@@ -70,6 +70,7 @@ hall,203,made-up-secret,,18002,lobby.one.example.com,,,1
 `
 	f := newFixture(t, false)
 	f.importSays(usersOfOne+"&dryRun=true", file, `"name":"201"`, `one.example.com\" is not used`)
+	f.importSays(usersOfOne+"&dryRun=true", "extension,call_group\n201.0,a\n1.203,a\n2.01E+02,a\nabout 201,a\n#REF!,a\n", `"refused":5`)
 	f.giveOldDomain()
 	f.importSays(usersOfOne, file, `"new":2`, `"ignored":["toll_allow"]`, "disabled users are left out: line 3, 5", "list again: line 4")
 	f.importSays(usersOfOne+"&ignoreColumn=password", file, `"new":0,"changed":0,"same":2`)

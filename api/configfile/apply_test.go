@@ -170,6 +170,23 @@ func TestSecrets(t *testing.T) {
 	n.wantProblems(newNode(t).diff(file(exported)).Errors, "variables: <secret> stands for", "url: <secret>", "url: <secret>")
 }
 
+func TestPasswordHashes(t *testing.T) {
+	n, _ := newOffice(t)
+	kim := func(keys, hash string) v1.Configuration {
+		files := acme("sip-users: [{username: kim, " + keys + "password-hash: {env: HASH}}]")
+		files.Environment["HASH"] = hash
+		return files
+	}
+	first, second := strings.Repeat("a", 32), strings.Repeat("B", 32)
+	if r := n.apply(kim("", first)); len(r.Secrets) > 0 {
+		t.Error("a password was generated")
+	}
+	n.wantChanges(n.apply(kim("", second)), "change sip-users kim password-hash")
+	n.wantChanges(n.diff(kim("", second)))
+	n.wantProblems(n.diff(kim("", "kim:asterisk:"+second)).Errors, "valid only in the realm")
+	n.wantProblems(n.diff(kim("password: {env: PASSWORD}, ", second)).Errors, "either a password or its hash")
+}
+
 func TestSecretsInPathsAndScripts(t *testing.T) {
 	n, _ := newOffice(t)
 	files := acme(`webhooks: [{url: "https://example.net/hooks/hidden0123456789abcdefgh"}], applications: [{name: IVR, script: {file: s}}]`)

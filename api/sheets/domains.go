@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -16,45 +17,45 @@ type Placement struct {
 	Domain   string // the customer's; may be empty
 }
 
+// findPlace looks up the Placement of a SIP user's row.
+func (p *plan) findPlace(ctx context.Context, d Draft, s *step) (err error) {
+	if p.kind.hasUsers() && s.Name() != "" && s.Cell("account") != "" {
+		s.place, err = d.Place(ctx, s.Row)
+	}
+	return err
+}
+
+// placedRow returns a copy of the row with the name of its Placement, if it has one.
+func (s *step) placedRow() Row {
+	row := s.Row
+	if store.DomainOf(s.place.Username) != "" {
+		row.cells = maps.Clone(row.cells)
+		row.cells[row.nameHeading] = s.place.Username
+		if store.FoldDomain(row.Cell("realm")) == s.place.Domain {
+			delete(row.cells, "realm")
+		}
+	}
+	return row
+}
+
 // placeUsers gives the rows the names that their users have in their customers' SIP domains. A list for one account may be the table
 // of a server with many domains; it loses the rows of the others, whose users must not call at that account's cost.
-func (im Importer) placeUsers(ctx context.Context, p *plan) error {
-	places := map[*step]Placement{}
-	err := im.Target.Draft(ctx, func(ctx context.Context, d Draft) (fatal error) {
-		for _, s := range p.steps {
-			if s.Name() == "" || s.Cell("account") == "" {
-				continue
-			}
-			place, err := d.Place(ctx, s.Row)
-			if err == nil {
-				places[s] = place
-			}
-			_, err = im.classify(err) // the row's own request meets the same rejection
-			fatal = cmp.Or(fatal, err)
-		}
-		return fatal
-	})
-	if err != nil {
-		return err
-	}
+func (p *plan) placeUsers(nodeRealm string) {
 	several, lines := p.hasSeveralDomains(), map[[2]string]int{}
 	p.steps = slices.DeleteFunc(p.steps, func(s *step) bool {
-		place, found := places[s]
-		if found && several && s.impliedAccount && s.domain() != "" && s.domain() != place.Domain {
+		if s.place.Username != "" && several && s.impliedAccount && s.domain() != "" && s.domain() != s.place.Domain {
 			p.remarks.add("users of other SIP domains than the customer's are left out", s.number)
 			return true
 		}
-		if found {
-			p.place(s, place, im.Realm)
-		}
-		key := [2]string{s.Name(), cmp.Or(s.Cell("realm"), im.Realm)}
+		s.Row = s.placedRow()
+		p.noteUnusedDomain(s, nodeRealm)
+		key := [2]string{s.Name(), cmp.Or(s.Cell("realm"), nodeRealm)}
 		if lines[key] > 0 && s.invalid == nil {
 			s.invalid = fmt.Errorf("line %d describes the same SIP user; remove one of them", lines[key])
 		}
 		lines[key] = cmp.Or(lines[key], s.number)
 		return false
 	})
-	return nil
 }
 
 // domain is the one that the row's user had in its old system, or empty.
@@ -73,12 +74,8 @@ func (p *plan) hasSeveralDomains() bool {
 	return len(domains) > 1
 }
 
-func (p *plan) place(s *step, at Placement, nodeRealm string) {
-	if store.DomainOf(at.Username) != "" && store.FoldDomain(s.Cell("realm")) == at.Domain {
-		delete(s.cells, "realm")
-	}
-	s.cells[s.nameHeading] = at.Username
-	if s.domain() != "" && s.domain() != cmp.Or(store.DomainOf(at.Username), store.FoldDomain(nodeRealm)) {
+func (p *plan) noteUnusedDomain(s *step, nodeRealm string) {
+	if s.domain() != "" && s.domain() != cmp.Or(store.DomainOf(s.Name()), store.FoldDomain(nodeRealm)) {
 		p.remarks.add(fmt.Sprintf("the domain %q is not used; for that, it must be the customer's SIP domain before its users are added",
 			problem.Excerpt(s.domain())), s.number)
 	}

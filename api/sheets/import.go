@@ -72,11 +72,6 @@ func (im Importer) Import(ctx context.Context, tables []spreadsheet.Table, days 
 	if err != nil {
 		return v1.Import{}, problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}
-	if im.Kind.hasUsers() {
-		if err := im.placeUsers(ctx, p); err != nil {
-			return v1.Import{}, err
-		}
-	}
 	if err := im.compare(ctx, p); err != nil {
 		return v1.Import{}, err
 	}

@@ -53,7 +53,7 @@ func (p *plan) chooseCredential(cells map[string]string, line int) {
 
 // generatePassword gives one to a new user whose row has no credential.
 func (p *plan) generatePassword(s *step) {
-	if !s.exists() && s.body["password"] == nil && s.body["passwordHash"] == nil {
+	if s.body["password"] == nil && s.body["passwordHash"] == nil {
 		s.generated = p.newPassword()
 		s.body["password"] = s.generated
 		p.remarks.add("new users without a password get a generated one, which the import shows once", s.number)

@@ -44,12 +44,13 @@ type step struct {
 	stored  any   // the API's view of the object; nil if the row creates it
 	result  any   // the API's view after the row's requests; nil if there are none
 	key     Key   // of the stored object
+	place   Placement
 	body    object
 	fields  []v1.FieldChange
 	// strangeNumber is set if another system's row has a caller ID that is not a number of the customer.
 	strangeNumber bool
 	verify        request // runs after the row's requests; may be nil
-	generated string // the password of a new SIP user whose row has none
+	generated     string  // the password of a new SIP user whose row has none
 }
 
 func (s *step) exists() bool { return s.stored != nil }
@@ -62,11 +63,15 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 	isInvalid := func(s *step) bool { return s.invalid != nil }
 	steps := slices.DeleteFunc(slices.Clone(p.steps), isInvalid)
 	err := im.Target.Draft(ctx, func(ctx context.Context, d Draft) (fatal error) {
+		for _, step := range p.steps { // an invalid row too may belong to another domain
+			_, err := im.classify(p.findPlace(ctx, d, step)) // the row's own request meets the same rejection
+			fatal = cmp.Or(fatal, err)
+		}
 		for _, step := range steps {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			stored, err := d.Find(ctx, step.Row)
+			stored, err := d.Find(ctx, step.placedRow())
 			if id := step.Cell("id"); err == nil && stored == nil && id != "" {
 				err = problem.New(http.StatusNotFound, "no %s has the id %s; to create one, omit the id", p.kind.singular, id)
 			}
@@ -82,7 +87,10 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 	if err != nil {
 		return err
 	}
-	steps = slices.DeleteFunc(steps, isInvalid)
+	if p.kind.hasUsers() {
+		p.placeUsers(im.Realm)
+	}
+	steps = slices.DeleteFunc(slices.Clone(p.steps), isInvalid)
 	views := make([]object, len(steps))
 	for i, step := range steps {
 		if step.exists() {

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
@@ -123,7 +125,30 @@ func adjustUser(p *plan, s *step, _ object) error {
 	if _, moves := s.body["account"]; moves && s.exists() && s.impliedAccount {
 		return errors.New("a user of another account has this name; give the customer a SIP domain, or the names a prefix (--prefix)")
 	}
+	if s.exists() {
+		return nil
+	}
+	if err := checkUsername(strings.TrimPrefix(store.LocalName(s.Name()), p.options.Prefix)); err != nil {
+		return err
+	}
 	p.generatePassword(s)
+	return nil
+}
+
+var (
+	// usernames is as in the API's paths. A new user's name is in no request body, so no schema checks it.
+	usernames = regexp.MustCompile(`^[A-Za-z0-9._~!$&'()*+,;=-]{1,128}$`)
+	// formattedNumber is what a spreadsheet makes of an extension: 201.0, 1,203 or 2.01E+02.
+	formattedNumber = regexp.MustCompile(`^(\d+[.,]00?|\d{1,3}[.,']\d{3}|[\d.,]+[Ee]\+\d+)$`)
+)
+
+func checkUsername(name string) error {
+	switch {
+	case formattedNumber.MatchString(name):
+		return fmt.Errorf("username %q: a spreadsheet has formatted it as a number; format the column as text", problem.Excerpt(name))
+	case !usernames.MatchString(name):
+		return fmt.Errorf("username %q: write up to 128 ASCII letters, digits and signs such as . _ - +, without spaces", problem.Excerpt(name))
+	}
 	return nil
 }
 
