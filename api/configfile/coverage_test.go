@@ -89,7 +89,8 @@ func TestEverythingHasEveryField(t *testing.T) {
 	paths := slices.Collect(maps.Keys(flatten(n.parse(n.everything().Files["f.yaml"]), "", object{})))
 	used := regexp.MustCompile(`\.([0-9]+|Oslo)\b`).ReplaceAllString(strings.Join(paths, ".\n")+".", "")
 	for _, key := range configfile.Keys() {
-		if !strings.Contains(used, "."+key+".") {
+		// No file can add a user whose export has a realm. TestUsersInDomainsHaveLocalNames uses that key.
+		if key != "sip-users.realm" && !strings.Contains(used, "."+key+".") {
 			t.Errorf("testdata/everything.yaml lacks %s; give it a value that is not its default", key)
 		}
 	}

@@ -134,7 +134,7 @@ func visibleUser(ctx context.Context, db lookup.Store, defaultRealm string, real
 		_, err = db.Account(ctx, scope, u.AccountID)
 	}
 	if errors.Is(err, store.ErrNotFound) && scope.CustomerID == "" && realm+store.DomainOf(username) == "" {
-		return u, fmt.Errorf("SIP user %q: %w; for one in a SIP domain or another realm, write NAME@DOMAIN", username, store.ErrNotFound)
+		return u, problem.New(http.StatusNotFound, "SIP user %q: not found; in a SIP domain or another realm, write NAME@DOMAIN", username)
 	} else if errors.Is(err, store.ErrNotFound) {
 		return store.SIPUser{}, fmt.Errorf("SIP user %q: %w", username, store.ErrNotFound)
 	}

@@ -80,7 +80,7 @@ type picker struct {
 func (p picker) Handle(e call.Event) bool {
 	if _, answered := e.(call.Answered); answered {
 		c, in := p.call, p.in
-		c.Charge.Stay = c.Node.Billing.Unpaid(p.dialer.Participant(in.Room, c.Row.ID, in.Role, in.shown.Number, in.Contact))
+		c.Charge.Stay = c.Node.Billing.Unpaid(p.dialer.Participant(in.Room, c.Row.ID, in.Role, in.shown.Number, c.Party.LocalName()))
 		in.forked.beginStay(context.Background(), c)
 	}
 	return false

@@ -117,7 +117,7 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 	if fault.Planted(fault.ReferUnchecked) {
 		target.Kind = dialplan.SIPHost
 	}
-	stay := s.dialer.Participant(r.room, r.callID, store.RoleSpeaker, r.local, target.Name)
+	stay := s.dialer.Participant(r.room, r.callID, store.RoleSpeaker, r.local, target.Label())
 	stay.AccountID, stay.User = target.Grant.Payer, cmp.Or(r.user, target.User.ForRecords())
 	permit, err = s.dialer.Gate.Authorize(ctx, gate.Request{Target: target, Stay: stay, Label: r.app.Name, Hops: 1})
 	return permit, contact, err

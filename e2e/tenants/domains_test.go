@@ -190,7 +190,8 @@ func callsInDomain(w *world) {
 	near, far := outside.calls(number, ann)
 	w.must(far.Transfer(w.ctx, "*701"))
 	f.finishCall(near, bob.dial("*701"))
-	f.hasUsers("outgoing 101", "incoming 101")
+	f.hasUsers("outgoing 101", "incoming 101", "outgoing 101", "outgoing bob") // the slot and the retrieval are free
+	f.pays(f.account, "0.30")
 
 	w.during(func() (err error) { near, err = outside.try(number); return err }, func() {
 		_, err := ann.line.Ringing(w.ctx)

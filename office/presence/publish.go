@@ -70,7 +70,7 @@ func (p *Publications) Serve(_ context.Context, r signaling.Request, user store.
 	switch target := r.User(); {
 	case !strings.EqualFold(strings.TrimSpace(event), Event):
 		return signaling.Response{Status: 489, Headers: []signaling.Header{{Name: "Allow-Events", Value: Event}}}
-	case target != user.LocalName() && (target == "" || target != user.Extension):
+	case store.QualifiedName(target, user.Domain()) != user.Username && (target == "" || target != user.Extension):
 		return signaling.Response{Status: 403, Warning: "a user publishes only its own presence: use sip:" + user.LocalName() + "@HOST"}
 	case !p.rate.Allow(user.Username, p.clock.Now()):
 		warning := fmt.Sprintf("too many requests: the limit is %d at once, and then one a second", publishBurst)

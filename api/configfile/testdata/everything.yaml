@@ -267,6 +267,6 @@ customers:
     accounts:
       - {name: fraud, tariff: Retail}
     sip-users:
-      - {username: bob@fraud.example.com, account: fraud}
+      - {username: bob@fraud.example.com}
     people:
       - {email: alice@example.net, name: Namesake, role: customer}

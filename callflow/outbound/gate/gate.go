@@ -54,7 +54,7 @@ func (g Gate) Authorize(ctx context.Context, r Request) (*Permit, error) {
 	}
 	p := &Permit{target: r.Target}
 	var err error
-	r.Stay.Caller = r.Target.Name
+	r.Stay.Caller = r.Target.Label()
 	switch t := r.Target; {
 	case r.Callback: // the caller's leg has the usage record
 	case t.IsEmergency():
