@@ -76,11 +76,7 @@ func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict
 		d.malformed = true
 		return d
 	}
-	challenges := by.Challenges(source, stale || verdict.TryMD5) // a phone gives up at a second challenge that is not stale
-	if verdict.TryMD5 && !stale {
-		challenges = screening.OnlyMD5(challenges)
-	}
-	for _, value := range challenges {
+	for _, value := range by.Challenges(source, stale) {
 		d.challenge = append(d.challenge, signaling.Header{Name: "WWW-Authenticate", Value: value})
 	}
 	return d

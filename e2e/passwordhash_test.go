@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// Linphone prefers SHA-256, for which an imported user has no hash.
-func TestPasswordHashWhereSHA256IsOffered(t *testing.T) {
+// A phone that is offered SHA-256 may choose it, and for that an imported user has no hash.
+func TestPasswordHashNeedsMD5Alone(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	program := node.Program(t)
@@ -28,10 +28,10 @@ func TestPasswordHashWhereSHA256IsOffered(t *testing.T) {
 		_, err := n.CommandWith(ctx, hash, "users", "set", "bob", "--account", "acme-1", "--password-hash")
 		return n, err
 	}
-	if _, err := setHash("SHA-256"); err == nil || !strings.Contains(err.Error(), "offers only SHA-256") {
-		t.Errorf("a hash at a node without MD5: %v", err)
+	if _, err := setHash("SHA-256,MD5"); err == nil || !strings.Contains(err.Error(), "offers phones SHA-256") {
+		t.Errorf("a hash at a node with SHA-256: %v", err)
 	}
-	n, err := setHash("SHA-256,MD5")
+	n, err := setHash("MD5")
 	must(t, err)
 	linphone.Start(t, linphone.Options{Name: "bob", Password: userPassword, Registrar: n.SIP()})
 	hasPhones(t, ctx, n, "bob", 1)

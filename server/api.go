@@ -77,15 +77,15 @@ func (n *Node) newAPI() http.Handler {
 		Workers:        n.integrations.Parsers,
 		ProcessorShare: n.audio.CustomerShare,
 
-		Place:      n.run.Place,
-		Realm:      n.config.Calls.Realm,
-		WithoutMD5: !slices.Contains(n.checked.digest, "MD5"),
-		Country:    n.checked.country,
-		PortalURL:  strings.TrimSuffix(n.config.Web.PortalURL, "/"),
-		HTTPS:      n.web.HTTPS != nil,
-		Proxied:    len(n.web.Proxies) > 0,
-		Clock:      n.clock,
-		Logger:     n.logger.Named("api"),
+		Place:        n.run.Place,
+		Realm:        n.config.Calls.Realm,
+		OffersSHA256: slices.Contains(n.checked.digest, "SHA-256"),
+		Country:      n.checked.country,
+		PortalURL:    strings.TrimSuffix(n.config.Web.PortalURL, "/"),
+		HTTPS:        n.web.HTTPS != nil,
+		Proxied:      len(n.web.Proxies) > 0,
+		Clock:        n.clock,
+		Logger:       n.logger.Named("api"),
 	})
 }
 

@@ -105,8 +105,8 @@ type Config struct {
 	// Place is this node. Its site is the home of new rooms that name none.
 	Place store.Place
 	Realm string // of SIP users that name none
-	// WithoutMD5 is set if digest challenges offer only SHA-256.
-	WithoutMD5 bool
+	// OffersSHA256 is set if digest challenges offer it, alone or beside MD5.
+	OffersSHA256 bool
 	// Country applies to numbers without a country code. It may be zero.
 	Country telephone.Country
 	// Open admits requests from this machine without a token, as the operator.

@@ -31,7 +31,7 @@ type editSettings struct {
 	Network          pbx.Network
 	Country          telephone.Country
 	Realm            string
-	WithoutMD5       bool
+	OffersSHA256     bool
 	PhoneServer      string
 	CustomerSIPUsers int
 	CheckRecognition func() error
@@ -51,7 +51,7 @@ type Drafter struct {
 func New(s *rest.Server) Drafter {
 	settings := editSettings{
 		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer, Cluster: s.Cluster, Network: s.Store,
-		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now, WithoutMD5: s.WithoutMD5,
+		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now, OffersSHA256: s.OffersSHA256,
 	}
 	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState,
 		domains: newDomainChecks(s)}

@@ -52,9 +52,9 @@ func setCredential(d *drafts.Draft, u *store.SIPUser, formerName, password, pass
 		return err
 	case hash == u.HA1MD5 && u.Username == formerName: // the same password keeps its SHA-256 hash, and its phones
 		return nil
-	case d.WithoutMD5:
+	case d.OffersSHA256: // Linphone then fails, even if a second challenge has only MD5
 		return problem.New(http.StatusUnprocessableEntity,
-			"passwordHash: it is an MD5 hash, and this node offers only SHA-256; add MD5 to its setting digest, or give the password instead")
+			"passwordHash: it is an MD5 hash, and this node offers phones SHA-256; change its setting digest to MD5, or give the password instead")
 	}
 	u.HA1MD5, u.HA1SHA256 = screening.ImportedHA1(*u, hash)
 	return nil

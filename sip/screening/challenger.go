@@ -119,9 +119,6 @@ type Verdict struct {
 	// Username is the claimed name, for the guard and the trace. It is set if Accepted or Wrong, or if the password was right but the
 	// count reused. It is the caller's text, at most maxName bytes.
 	Username string
-	// TryMD5 is set if a password was tried with SHA-256, and MD5 is offered too. A further challenge then has OnlyMD5, because an
-	// imported user has no other hash. That holds for all names, or it would show which of them exist.
-	TryMD5 bool
 }
 
 // Request holds the parts of a SIP request that Verify needs.
@@ -170,15 +167,12 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 		return c.verifyDevice(user, r.Method, given, id), nil
 	}
 	verdict := Verdict{Outcome: Wrong, Username: strings.Clone(given.Username)}
-	verdict.TryMD5 = given.algorithm.name != "MD5" && slices.Contains(c.config.Algorithms, "MD5")
 	ha1 := given.algorithm.ha1(user)
 	if len(ha1) != given.algorithm.hexSize { // unknown, or a user without such a hash
 		known, ha1 = false, strings.Repeat("0", given.algorithm.hexSize)
 	}
 	right := given.proves(ha1, r.Method)
 	switch {
-	case verdict.TryMD5 && hasOnlyMD5(user): // not a guess: no password could be right
-		verdict.Outcome = Missing
 	case !known || !right:
 	case !c.counts.use(id, given.count):
 		// Right but used before: a replay, or a client that does not count. Neither
