@@ -186,3 +186,16 @@ func TestPortalImportsAnyUserList(t *testing.T) {
 	_, password, _ := strings.Cut(b.Read("#saved"), "kim,,,")
 	f.wantPassword("kim", strings.TrimSpace(password))
 }
+
+func TestListsKeepDomainsApart(t *testing.T) {
+	const tenants = "extension,password,user_context\n301,made-up-secret,one.example.com\n302,made-up-secret,two.example.com\n"
+	f := newFixture(t, false)
+	f.importSays("sip-users?account=account+two", "username,password\n301,"+oldPassword+"\n", `"new":1`)
+	f.importSays(usersOfOne+"&dryRun=true", tenants, `"refused":2`, "several SIP domains")
+	f.giveOldDomain()
+	f.importSays(usersOfOne, tenants, `"new":1`, "left out: line 3")
+	f.importSays("sip-users", "username,domain,password\n301,one.example.com,another-secret\n", `"changed":1`)
+	f.wantPassword("301@"+oldDomain, "another-secret")
+	f.wantPassword("301", oldPassword)
+	f.importSays("sip-users?dryRun=true", "username,display name,password\n301,Kim,short\n", `"refused":1`)
+}

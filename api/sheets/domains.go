@@ -3,9 +3,11 @@ package sheets
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/store"
@@ -18,9 +20,13 @@ type Placement struct {
 }
 
 // findPlace looks up the Placement of a SIP user's row.
-func (p *plan) findPlace(ctx context.Context, d Draft, s *step) (err error) {
-	if p.kind.hasUsers() && s.Name() != "" && s.Cell("account") != "" {
+func (p *plan) findPlace(ctx context.Context, d Draft, s *step, nodeRealm string) (err error) {
+	switch {
+	case !p.kind.hasUsers() || s.Name() == "":
+	case s.Cell("account") != "":
 		s.place, err = d.Place(ctx, s.Row)
+	case s.domain() != "" && s.domain() != store.FoldDomain(nodeRealm): // the bare name may be that of another customer's user
+		s.place = Placement{Username: store.QualifiedName(s.Name(), s.domain()), Domain: s.domain()}
 	}
 	return err
 }
@@ -43,9 +49,12 @@ func (s *step) placedRow() Row {
 func (p *plan) placeUsers(nodeRealm string) {
 	several, lines := p.hasSeveralDomains(), map[[2]string]int{}
 	p.steps = slices.DeleteFunc(p.steps, func(s *step) bool {
-		if s.place.Username != "" && several && s.impliedAccount && s.domain() != "" && s.domain() != s.place.Domain {
-			p.remarks.add("users of other SIP domains than the customer's are left out", s.number)
-			return true
+		if several && p.isOfOtherDomain(s, nodeRealm) {
+			if s.place.Domain != "" {
+				p.remarks.add("users of other SIP domains than the customer's are left out", s.number)
+				return true
+			}
+			s.invalid = errors.New("the list has several SIP domains, and the customer has none; give it one, or ignore that column")
 		}
 		s.Row = s.placedRow()
 		p.noteUnusedDomain(s, nodeRealm)
@@ -61,11 +70,15 @@ func (p *plan) placeUsers(nodeRealm string) {
 // domain is the one that the row's user had in its old system, or empty.
 func (r Row) domain() string { return store.FoldDomain(r.Cell("domain")) }
 
-// hasSeveralDomains looks only at a column of domains. The contexts of FusionPBX may differ within one customer.
+// isOfOtherDomain reports whether a row without an account of its own names a domain that is not its customer's.
+func (p *plan) isOfOtherDomain(s *step, nodeRealm string) bool {
+	own := cmp.Or(s.place.Domain, store.FoldDomain(nodeRealm))
+	// FusionPBX has contexts in place of domains, and those of one customer may be below its domain.
+	isContext := p.foreign != nil && !slices.Contains(p.foreign.headings, "domain") && strings.HasSuffix(s.domain(), "."+s.place.Domain)
+	return s.place.Username != "" && s.impliedAccount && s.domain() != "" && s.domain() != own && !isContext
+}
+
 func (p *plan) hasSeveralDomains() bool {
-	if p.foreign != nil && !slices.Contains(p.foreign.headings, "domain") {
-		return false
-	}
 	domains := map[string]bool{}
 	for _, s := range p.steps {
 		domains[s.domain()] = true

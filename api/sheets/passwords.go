@@ -41,7 +41,7 @@ func (p *plan) chooseCredential(cells map[string]string, line int) {
 	case length < minPassword && hash != "":
 		delete(cells, "password")
 		p.remarks.add(fmt.Sprintf("passwords of fewer than %d characters stay valid by their hashes; change them soon", minPassword), line)
-	case length < minPassword && p.lenient:
+	case length < minPassword && p.foreign != nil:
 		delete(cells, "password")
 		p.remarks.add(fmt.Sprintf("passwords of fewer than %d characters are not read", minPassword), line)
 	}

@@ -64,7 +64,7 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 	steps := slices.DeleteFunc(slices.Clone(p.steps), isInvalid)
 	err := im.Target.Draft(ctx, func(ctx context.Context, d Draft) (fatal error) {
 		for _, step := range p.steps { // an invalid row too may belong to another domain
-			_, err := im.classify(p.findPlace(ctx, d, step)) // the row's own request meets the same rejection
+			_, err := im.classify(p.findPlace(ctx, d, step, im.Realm)) // the row's own request meets the same rejection
 			fatal = cmp.Or(fatal, err)
 		}
 		for _, step := range steps {
