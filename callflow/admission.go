@@ -55,6 +55,11 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	if in.Flow().Internal() {
 		return e.hairpins.Admit(c, in)
 	}
+	defer func() {
+		if rejection != nil {
+			e.qualifyRefused(c, in.Origin)
+		}
+	}()
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
 	caller := e.callerOf(in.Origin, e.Node.Called(in))

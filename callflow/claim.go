@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -109,7 +110,7 @@ func candidateDomains(from signaling.Origin) (name string, hosts [3]string) {
 // hasTicket reports whether a request has a ticket for any realm that it may be challenged in.
 func (e *Engine) hasTicket(from signaling.Origin) bool {
 	challenger, given := e.admission.Challenger, from.Authorization()
-	if len(given) == 0 {
+	if screening.LacksTicket(given) {
 		return false
 	}
 	_, hosts := candidateDomains(from)
@@ -124,4 +125,26 @@ func qualify(r *signaling.Register, domain string) {
 	if name := store.QualifiedName(sent, domain); name != r.User {
 		r.User = strings.Clone(name) // a substring would retain the whole message
 	}
+}
+
+// qualifyRefused adds the domain to the caller of a refused call, if neither a customer nor a login tells it from its namesakes.
+func (e *Engine) qualifyRefused(c *call.Call, from signaling.Origin) {
+	if c.Row.CustomerID != "" || c.Party.User != "" {
+		return
+	}
+	if name := e.claimedUser(from); store.DomainOf(name) != "" && store.LocalName(name) == c.Row.From && !e.Directory.LacksLogin(name) {
+		c.Row.From = call.Readable(name)
+	}
+}
+
+// answersDomain reports whether a request answers a domain's challenge with a login that its From has not told.
+func (e *Engine) answersDomain(from signaling.Origin) bool {
+	given, logins := from.Authorization(), e.Directory.Logins
+	if len(given) == 0 || logins == nil {
+		return false
+	}
+	name, hosts := candidateDomains(from)
+	return screening.LoginName(given) != name && slices.ContainsFunc(hosts[:], func(domain string) bool {
+		return domain != "" && logins.DomainOwner(domain) != "" && e.admission.Challenger.In(domain).IsAnswered(given)
+	})
 }

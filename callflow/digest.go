@@ -30,7 +30,8 @@ type digestResult struct {
 
 func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r screening.Request, fromTrusted bool) (digestResult, error) {
 	a := &e.admission
-	challenger := a.Challenger.In(e.queryDomain(ctx, from))
+	domain := e.queryDomain(ctx, from)
+	challenger := a.Challenger.In(domain)
 	var verdict screening.Verdict
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) bool {
@@ -39,6 +40,9 @@ func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r scree
 	})
 	if err != nil {
 		return digestResult{}, err
+	}
+	if domain == "" && verdict.Outcome == screening.Missing && !challenger.IsAnswered(r.Authorization) && e.answersDomain(from) {
+		verdict.Outcome = screening.Stale // else the phone may take the second challenge for a refusal of its password
 	}
 	return e.judgeDigest(challenger, verdict, screening.Login(a.Realm, verdict.Username, r.Source, fromTrusted), r.Source), nil
 }

@@ -284,3 +284,26 @@ func TestIMSRouteIsNoFreeWayOut(t *testing.T) {
 		}
 	}
 }
+
+func TestIMSServesAUserInItsDomain(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startApplicationServer(t, ctx)
+	command(t, ctx, n, "customers", "add", "Bolt")
+	command(t, ctx, n, "customers", "edit", "Bolt", "--domain", "bolt.example.com")
+	command(t, ctx, n, "accounts", "add", "bolt", "--customer", "Bolt", "--tariff", "Standard", "--balance", "10.00")
+	command(t, ctx, n, "accounts", "edit", "bolt", "--calls-to", "33") // which Acme's ann may not call
+	addUser(t, ctx, n, "ann@bolt.example.com", "bolt")
+	core := openSIPSocket(t, ctx, "127.0.0.1")
+	callAs := func(user string) string {
+		const headers = "Route: <sip:%s;lr>\r\nRoute: <sip:%s;lr>\r\nP-Served-User: <sip:%s@Bolt.example.com>;sescase=orig\r\n"
+		return core.invite(n, "+33123456789", fmt.Sprintf(headers, n.SIP(), core.LocalAddr(), user))
+	}
+	await(t, ctx, "Acme's bob is unknown in Bolt's domain", func() (string, bool) {
+		got := callAs("bob")
+		return got, got == "404"
+	})
+	if got := callAs("ann"); !strings.HasPrefix(got, "INVITE ") {
+		t.Errorf("the call of Bolt's ann: %s", got)
+	}
+}

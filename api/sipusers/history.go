@@ -76,9 +76,9 @@ func historyStart(u store.SIPUser, now time.Time) time.Time {
 func callsOf(u store.SIPUser, legs []store.Call) (calls []store.Call) {
 	for _, leg := range mergeWoken(legs) {
 		switch own := leg.User == u.Key(); {
-		case leg.Direction == call.Inbound && (own || leg.From == u.Username):
+		case leg.Direction == call.Inbound && (own || leg.From == u.LocalName()):
 			calls = append(calls, leg)
-		case leg.Direction == call.Outbound && (own || leg.To == u.Username):
+		case leg.Direction == call.Outbound && (own || leg.To == u.LocalName()):
 			sibling := slices.IndexFunc(calls, func(c store.Call) bool {
 				return c.Direction == call.Outbound && c.From == leg.From && c.StartedAt.Sub(leg.StartedAt) < forkSpread
 			})

@@ -28,3 +28,21 @@ func (d Directory) UserOf(ctx context.Context, c store.CustomerID, name string) 
 	}
 	return user, true
 }
+
+// UserAtHost is User for the parts of a SIP URI. At a customer's domain it finds only that customer's users.
+func (d Directory) UserAtHost(ctx context.Context, name, host string) (store.SIPUser, store.CustomerID) {
+	var owner store.CustomerID
+	if d.Logins != nil {
+		owner = d.Logins.DomainOwner(store.FoldDomain(host))
+	}
+	qualified := store.QualifiedName(name, host)
+	if owner != "" || !d.HasLogins() || d.Logins.Outdated(qualified) {
+		if user, customer := d.User(ctx, qualified); customer != "" {
+			return user, customer
+		}
+	}
+	if user, customer := d.User(ctx, name); owner == "" || customer == owner {
+		return user, customer
+	}
+	return store.SIPUser{}, ""
+}

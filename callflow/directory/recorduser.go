@@ -13,7 +13,7 @@ func (d Directory) RecordUser(ctx context.Context, payer store.CustomerID, name 
 	if name == "" {
 		return store.RecordUser{}
 	}
-	if user, found := d.UserOf(Local(ctx), payer, name); found {
+	if user, customer := d.User(Local(ctx), name); customer != "" && customer == payer {
 		return user.ForRecords()
 	}
 	return store.RecordUser{}
@@ -29,5 +29,8 @@ func (d Directory) UserAt(ctx context.Context, payer store.CustomerID, uri strin
 		user, _ := d.Colleague(Local(ctx), payer, to.User)
 		return user.ForRecords()
 	}
-	return d.RecordUser(ctx, payer, to.User)
+	if user, found := d.UserOf(Local(ctx), payer, to.User); found {
+		return user.ForRecords()
+	}
+	return store.RecordUser{}
 }

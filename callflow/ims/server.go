@@ -103,7 +103,7 @@ func (s Server) serve(ctx context.Context, c *call.Call, session *store.IMSSessi
 	var found subscriber
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) { // a replica may be behind
-		found, err = s.find(ctx, c.Node, name)
+		found, err = s.find(ctx, c.Node, name, session.Domain)
 		return err == nil && found.customer == ""
 	})
 	user := found.user
@@ -146,11 +146,11 @@ type subscriber struct {
 }
 
 // find prefers an access number to a SIP user of the same name, as the dial plan does.
-func (s Server) find(ctx context.Context, node *call.Node, name string) (found subscriber, err error) {
+func (s Server) find(ctx context.Context, node *call.Node, name, host string) (found subscriber, err error) {
 	found.number, err = node.Billing.AuthorizeNumber(ctx, node.Country.Read(name))
 	switch {
 	case errors.Is(err, billing.ErrUnknownNumber):
-		user, customer := s.Directory.User(ctx, name)
+		user, customer := s.Directory.UserAtHost(ctx, name, host)
 		return subscriber{customer: customer, user: user}, nil
 	case err != nil:
 		return found, err

@@ -21,6 +21,7 @@ func TestSIPDomains(t *testing.T) {
 		"namesakes do not reach or see each other": namesakesStayApart,
 		"a lockout stays in its domain":            lockOutNamesake,
 		"older users go on":                        keepOlderUsers,
+		"a search finds refused calls":             findRefusedInDomain,
 		"refusals name the fix":                    refuseDomains,
 	})
 }
@@ -269,4 +270,16 @@ func baresipInDomain(w *world) {
 	w.must(err)
 	w.must(phone.Dial(w.ctx, "102", f.domain()))
 	w.must(colleague.answer().AwaitTone(w.ctx, outsideTone, 200*time.Millisecond))
+}
+
+func findRefusedInDomain(w *world) {
+	a, b := w.firmWithDomain(), w.firmWithDomain()
+	b.member("101")
+	a.member("102")
+	wrong := caller.Dial{To: w.sip, Number: "102", From: "101", User: "101", Password: "x"}
+	if _, err := a.member("101").phone.Call(w.ctx, wrong); err == nil {
+		w.Fatal("a wrong password is accepted")
+	}
+	w.await("the refused call is found", func() bool { return len(list[v1.Call](w, "", "/calls?user=101@"+a.domain())) > 0 })
+	w.responds("", "GET /calls?user=101@"+b.domain(), "", `"items":\[\]`)
 }

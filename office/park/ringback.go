@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/store"
@@ -49,7 +50,7 @@ func (p *parked) ringBack(now time.Time) {
 		p.state.RingsAt = now.Add(retryPause)
 		return
 	}
-	in.CausedBy(p.state.Parker)
+	parker := p.state.Parker
 	in.Caller = c.Identity()
 	in.Caller.Headers = nil
 	in.OnOutcome = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
@@ -60,6 +61,9 @@ func (p *parked) ringBack(now time.Time) {
 	c.Node.Tasks.Go("park", func() {
 		ctx, cancel := c.Node.StoreContext(context.Background())
 		defer cancel()
+		if user, found := p.app.directory.UserOf(directory.Local(ctx), in.Room.CustomerID, parker); found {
+			in.CausedBy(user.Username)
+		}
 		if _, err := p.app.dialer.Invite(ctx, in); err != nil {
 			c.Do(func() { p.ringEnded(err.Error()) })
 		}

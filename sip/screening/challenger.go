@@ -183,3 +183,9 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	}
 	return verdict, nil
 }
+
+// IsAnswered reports whether a request has credentials for the challenger's realm, right or wrong.
+func (c *Challenger) IsAnswered(authorization []string) bool {
+	given, _ := parseCredentials(authorization, c.digestRealm())
+	return given != nil
+}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -54,4 +55,9 @@ func (c *Challenger) ticketHolder(ctx context.Context, method string, given *cre
 		return user, false, fmt.Errorf("digest: check the ticket: %w", err)
 	}
 	return user, valid, nil
+}
+
+// LacksTicket reports, by parsing at most once, that a request has no ticket for any realm. Of several credentials it cannot tell.
+func LacksTicket(authorization []string) bool {
+	return len(authorization) <= 1 && !strings.Contains(firstCredentials(authorization).Username, ticketMark)
 }

@@ -170,7 +170,7 @@ func (c *callSearch) test(causes bool) {
 		c.tests = append(c.tests, test{"sip_status BETWEEN ? AND ?", []any{s.First, s.Last}})
 	}
 	if u := c.filter.User; u != nil {
-		c.tests = append(c.tests, test{"user_key = ? OR user_key = '' AND ? IN (from_user, to_user)", []any{u.Key(), u.Username}})
+		c.tests = append(c.tests, test{"user_key = ? OR user_key = '' AND ? IN (from_user, to_user)", []any{u.Key(), u.LocalName()}})
 	}
 	if u := c.filter.Involving; u != nil {
 		c.tests = append(c.tests, involving(*u))
@@ -188,7 +188,7 @@ func involving(u store.OwnedUser) test {
 	const unrung = "EXISTS (SELECT 1 FROM call_step WHERE call_id = looked.id AND step = '" + store.CalleeStep + "' AND detail = ?)"
 	return test{"customer_id = '' AND (from_user = ? OR user_key = ?) OR customer_id = ? AND " +
 		"(user_key = ? OR concealed = 0 AND (to_user = ? OR user_key = '' AND from_user = ?) OR " + unrung + ")",
-		[]any{u.Username, u.Key(), u.CustomerID, u.Key(), u.Username, u.Username, u.Username}}
+		[]any{u.Username, u.Key(), u.CustomerID, u.Key(), u.LocalName(), u.LocalName(), u.Username}}
 }
 
 // from returns the matches after last, or from the start if that is zero. Each round scans ten times as many calls as the one before.

@@ -55,13 +55,23 @@ func (r *Recorder) attribute(ctx context.Context, c *recording) {
 			customers[party] = customer
 		}
 		r.mu.Lock()
-		for _, party := range parties {
-			if customer := customers[party]; customer != "" && !slices.Contains(m.dialog.customers, customer) {
-				m.dialog.customers = append(m.dialog.customers, customer)
-			}
-		}
+		m.dialog.attribute(parties, customers)
 		c.attributed = m.Seq
 		r.mu.Unlock()
+	}
+}
+
+// attribute adds the customers of some parties. Beside 101@acme.example.com, 101 does not mean another customer's user. The lock is held.
+func (d *dialog) attribute(parties []string, customers map[string]store.CustomerID) {
+	for _, party := range parties {
+		if local := store.LocalName(party); local != party && customers[party] != "" && !slices.Contains(d.localNames, local) {
+			d.localNames = append(d.localNames, local)
+		}
+	}
+	for _, party := range parties {
+		if customer := customers[party]; customer != "" && !slices.Contains(d.localNames, party) && !slices.Contains(d.customers, customer) {
+			d.customers = append(d.customers, customer)
+		}
 	}
 }
 
@@ -114,8 +124,14 @@ func (r *Recorder) eraseDialogs(c *recording, set personal.Set) {
 
 func (r *Recorder) concerns(set personal.Set, m message) bool {
 	r.mu.Lock()
-	customers := append([]store.CustomerID{""}, m.dialog.customers...)
+	customers, localNames := m.dialog.customers, m.dialog.localNames
 	r.mu.Unlock()
-	parties := strings.Join(m.parties(), ",")
-	return slices.ContainsFunc(customers, func(c store.CustomerID) bool { return len(set.Concerning(c, m.At, "", parties)) > 0 })
+	parties := m.parties()
+	concernsAt := func(c store.CustomerID) bool { return len(set.Concerning(c, m.At, "", strings.Join(parties, ","))) > 0 }
+	if slices.ContainsFunc(customers, concernsAt) {
+		return true
+	}
+	// Without a customer, a user in a domain would be taken for each of its namesakes.
+	parties = slices.DeleteFunc(parties, func(party string) bool { return slices.Contains(localNames, store.LocalName(party)) })
+	return concernsAt("")
 }

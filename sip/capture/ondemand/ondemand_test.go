@@ -55,7 +55,7 @@ func newFixture(t *testing.T) *fixture {
 func (f *fixture) recorder(name string) *Recorder {
 	return NewRecorder(Config{Place: store.Place{Site: "s", Node: name}, Clock: f.clock, IsOwn: isOwn,
 		CustomerOf: func(_ context.Context, party string) (store.CustomerID, error) {
-			return map[string]store.CustomerID{"bob": "acme", "eve": "other"}[party], nil
+			return map[string]store.CustomerID{"bob": "acme", "eve": "other", "bob@bolt.example.com": "bolt"}[party], nil
 		}})
 }
 
@@ -251,6 +251,25 @@ func TestErasure(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestErasureSparesNamesakes(t *testing.T) {
+	f := newFixture(t)
+	all, err := f.Start(t.Context(), Target{Carrier: "c"}, Filter{Servers: []netip.AddrPort{phone}}, time.Minute)
+	f.must(err)
+	f.see(f.a, invite("1", "bob", "100"))
+	f.see(f.a, bytes.ReplaceAll(invite("2", "bob", "100"), []byte("@"), []byte("@bolt.")))
+	f.see(f.a, invite("3", "eve", "100"))
+	f.a.attribute(t.Context(), f.a.find(all.ID))
+	erase := func(home store.CustomerID, names ...string) {
+		erasure := personal.NewErasure(personal.Salt("s").User(home, "", names...), store.Scope{}, false, f.clock.Now().Add(time.Second))
+		_, err := f.a.Erase(personal.NewSet(erasure.Tombstone), false)
+		f.must(err)
+	}
+	erase("acme", "bob")
+	f.hasCallIDs(all.ID, "2 3")
+	erase("bolt", "bob@bolt.example.com", "bob")
+	f.hasCallIDs(all.ID, "3")
 }
 
 func TestAnalyzersReadTheFile(t *testing.T) {

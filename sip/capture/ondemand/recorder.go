@@ -53,7 +53,10 @@ type recording struct {
 }
 
 // dialog is shared by the messages with one Call-ID.
-type dialog struct{ customers []store.CustomerID }
+type dialog struct {
+	customers  []store.CustomerID
+	localNames []string // of its parties that are users in a SIP domain
+}
 
 // NewRecorder returns one without captures. Run it.
 func NewRecorder(c Config) *Recorder { return &Recorder{config: c} }
