@@ -111,10 +111,18 @@ func (h subjects) withFormerName(ctx context.Context, s personal.Subject, key, f
 		return s, err
 	}
 	taken, err := h.leadsElsewhere(ctx, s.Home, local, key)
-	if s = s.AlsoNamed(local); taken {
+	if s = withLocalName(s, former); taken {
 		s = s.Reassigned(local)
 	}
 	return s, err
+}
+
+// withLocalName adds a username as the records of its customer have it.
+func withLocalName(s personal.Subject, username string) personal.Subject {
+	if local := store.LocalName(username); local != username {
+		return s.AlsoLocallyNamed(local)
+	}
+	return s.AlsoNamed(username)
 }
 
 func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, unlisted bool) (s resolvedSubject, err error) {
@@ -131,8 +139,7 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	case err != nil:
 		return s, err
 	case home != "":
-		names := slices.Compact([]string{name, u.LocalName()})
-		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), names...).AlsoShownAs(u.Name), userWithDevices(u)}
+		s = resolvedSubject{withLocalName(h.eraser.Salt().User(home, u.Key(), u.Username), u.Username).AlsoShownAs(u.Name), userWithDevices(u)}
 	case past.customer != "":
 		s.Subject, past.usernames = h.eraser.Salt().User(past.customer, ""), append(past.usernames, name)
 	case unlisted:

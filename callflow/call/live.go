@@ -17,7 +17,11 @@ func (c *Call) Live() *callinfo.Call { return c.live.Load() }
 func (c *Call) Flush() {
 	c.Row.Concealed, c.Row.User = c.concealed(), cmp.Or(c.Row.User, store.NoUser)
 	c.Row.FromCarrier = c.Row.FromCarrier || c.isFromCarrier()
-	c.trace.write(c.Node, c.Row)
+	row := c.Row
+	if row.CustomerID == "" && !c.Outgoing() && row.From == c.Party.LocalName() { // only the domain tells the user from its namesakes
+		row.From = c.Party.User
+	}
+	c.trace.write(c.Node, row)
 	c.Publish()
 }
 

@@ -34,7 +34,9 @@ type Subject struct {
 	ByOperator bool     `json:"seesWithheld,omitempty"`
 	Salt       Salt     `json:"salt,omitempty"`
 	Digests    []uint64 `json:"digests,omitempty"` // sorted
-	Dialling   Dialling `json:"dialling,omitzero"`
+	// Local are the Digests of names within a SIP domain, such as 101. They mean the user only in the records of its Home.
+	Local    []uint64 `json:"local,omitempty"`
+	Dialling Dialling `json:"dialling,omitzero"`
 	// Clues speed up a search, and may be missing. A tombstone is stored without them.
 	Clues Clues `json:"-"`
 }
@@ -82,6 +84,27 @@ func (s Salt) User(home store.CustomerID, key string, names ...string) Subject {
 
 // AlsoNamed returns the subject with one more name.
 func (s Subject) AlsoNamed(name string) Subject { return s.with(nameClass, name) }
+
+// AlsoLocallyNamed is AlsoNamed for a name within a SIP domain. A name that the subject has had without a domain stays global.
+func (s Subject) AlsoLocallyNamed(name string) Subject {
+	s.Local = append(slices.Clip(s.Local), s.Salt.digest(nameClass, name))
+	return s.AlsoNamed(name)
+}
+
+// In returns the subject as a record that it Reaches can name it. One without a customer may be about any namesake.
+func (s Subject) In(customer store.CustomerID, key string) Subject {
+	if len(s.Local) == 0 || customer != "" || s.HasKey(key) {
+		return s
+	}
+	s.Digests = slices.Clone(s.Digests)
+	for _, local := range s.Local {
+		if i, found := slices.BinarySearch(s.Digests, local); found {
+			s.Digests = slices.Delete(s.Digests, i, i+1)
+		}
+	}
+	s.Local = nil
+	return s
+}
 
 // Reassigned returns the subject with the note that dialling one of its former names now reaches somebody else.
 func (s Subject) Reassigned(name string) Subject { return s.with(reassignedClass, name) }

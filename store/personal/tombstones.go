@@ -63,7 +63,7 @@ func (set Set) Concerning(customer store.CustomerID, at time.Time, key, text str
 	}
 	add := func(tombstones []Tombstone) {
 		for _, t := range tombstones {
-			if s := t.Subject; !at.After(t.Until) && s.Reaches(customer, key) && (s.HasKey(key) || s.Mentions(text)) {
+			if s := t.Subject.In(customer, key); !at.After(t.Until) && s.Reaches(customer, key) && (s.HasKey(key) || s.Mentions(text)) {
 				subjects = append(subjects, s)
 			}
 		}

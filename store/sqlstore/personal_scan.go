@@ -227,7 +227,7 @@ func namesNobody(reason string) bool {
 
 // judge decides whether a row is the subject's own, and how an erasure changes it.
 func (c personalScan) judge(row *personalRow, columns []personalColumn) {
-	s, attended := c.subject, len(row.stays) > 0
+	s, attended := c.subject.In(row.customer, row.user), len(row.stays) > 0
 	if row.at.After(c.until) || row.hides(s) || !c.table.shared && !attended && !s.Reaches(row.customer, row.user) {
 		return
 	}
