@@ -12,15 +12,24 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-func TestPackingKeepsEveryField(t *testing.T) {
-	var want store.SIPUser
-	for field, value := range reflect.ValueOf(&want).Elem().Fields() {
-		if value.Kind() == reflect.Bool {
+func fillFields(of reflect.Value) {
+	for field, value := range of.Fields() {
+		switch value.Kind() {
+		case reflect.Bool:
 			value.SetBool(true)
-		} else {
+		case reflect.Int:
+			value.SetInt(7)
+		case reflect.Struct:
+			fillFields(value)
+		default:
 			value.SetString(strings.Repeat(field.Name, 20))
 		}
 	}
+}
+
+func TestPackingKeepsEveryField(t *testing.T) {
+	var want store.SIPUser
+	fillFields(reflect.ValueOf(&want).Elem())
 	p := pack(store.SIPUser{Username: want.Username, Realm: "other"}, "first") + pack(want, "second")
 	if got, customer := p.find(want.Realm); got != want || customer != "second" {
 		t.Errorf("%+v of %q", got, customer)
