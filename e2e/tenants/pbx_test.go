@@ -203,9 +203,10 @@ func fallBackFromPBX(w *world) {
 	w.send(f.token, "PATCH /sip-users/"+x.name, `{"pbxFallback":%q}`, "0"+mobile.name[3:])
 	fallsBack()
 	x.useAddress()
-	for _, status := range []int{486, 403, 404, 480, 603} {
+	for _, status := range []int{486, 404, 480, 603} {
 		w.during(x.rejects(status), func() { out.isRefused(number, status) })
 	}
+	w.during(x.rejects(403), func() { out.isRefused(number, 603) })
 	w.during(x.rejects(500), fallsBack)
 	x.edit("--pbx-address", f.silentAddress())
 	fallsBack()
