@@ -30,6 +30,7 @@ func fillFields(of reflect.Value) {
 func TestPackingKeepsEveryField(t *testing.T) {
 	var want store.SIPUser
 	fillFields(reflect.ValueOf(&want).Elem())
+	want.ByDevice = "" // it is not stored
 	p := pack(store.SIPUser{Username: want.Username, Realm: "other"}, "first") + pack(want, "second")
 	if got, customer := p.find(want.Realm); got != want || customer != "second" {
 		t.Errorf("%+v of %q", got, customer)
