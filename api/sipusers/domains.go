@@ -18,7 +18,7 @@ import (
 // Username and Realm of a new one. New users are in their customer's SIP domain, if it has one.
 func UserToPut(ctx context.Context, d *drafts.Draft, a store.Account, name, realm string) (store.SIPUser, error) {
 	c, err := d.Customer(ctx, store.Scope{}, a.CustomerID)
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrNotFound) { // until the draft has read it, go on to ask for the other rows
 		return store.SIPUser{}, err
 	}
 	if realm != "" && realm != d.Realm && (c.Domain == "" || store.FoldDomain(realm) != c.Domain) {

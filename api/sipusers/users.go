@@ -184,6 +184,7 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 	Body v1.PutSIPUser
 }) (*rest.Reply[v1.SIPUser], error) {
 	b := in.Body
+	_, _ = d.SIPUser(ctx, d.Realm, in.Username) // the draft then reads it in one round trip with the account
 	a, err := lookup.AccountIn(ctx, d, b.Account)
 	if err != nil {
 		return nil, err
@@ -281,9 +282,12 @@ func (h UserResource) removeUser(ctx context.Context, in *struct {
 	if err := checkSelfService(ctx, h.customerSIPUsers); err != nil {
 		return nil, err
 	}
-	stored, err := visibleUser(ctx, h.store, h.realm, in.Realm, in.Username)
-	if err != nil {
-		return nil, err
+	stored := store.SIPUser{Username: in.Username, Realm: h.realm}
+	if auth.CallerOf(ctx).Scope.CustomerID != "" || in.Realm != "" || stored.Domain() != "" { // else the name is exact, which saves a round trip
+		var err error
+		if stored, err = visibleUser(ctx, h.store, h.realm, in.Realm, in.Username); err != nil {
+			return nil, err
+		}
 	}
 	realm := stored.Realm
 	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, realm, stored.Username)
