@@ -30,10 +30,11 @@ func must(t *testing.T, err error) {
 // office is a Directory with one user, and a handler that serves it.
 type office struct {
 	*testing.T
-	user    store.SIPUser
-	clock   *clockwork.FakeClock
-	log     strings.Builder
-	handler *Handler
+	user     store.SIPUser
+	noOffice bool
+	clock    *clockwork.FakeClock
+	log      strings.Builder
+	handler  *Handler
 }
 
 func (o *office) userIf(matches bool) (store.SIPUser, error) {
@@ -55,7 +56,10 @@ func (*office) Account(context.Context, store.Scope, store.AccountID) (store.Acc
 	return store.Account{}, nil
 }
 
-func (*office) Office(context.Context, store.CustomerID) (store.Office, error) {
+func (o *office) Office(context.Context, store.CustomerID) (store.Office, error) {
+	if o.noOffice {
+		return store.Office{}, store.ErrNotFound
+	}
 	return store.Office{Codes: map[store.Feature]string{store.FeatureVoiceMail: "*86"}}, nil
 }
 
@@ -113,6 +117,8 @@ func TestEachVendorGetsItsFile(t *testing.T) {
 	o.get(o.add(store.Grandstream)+"/cfg000b820102ab.xml", 200, `Proxy.2.address">[2001:db8::1]:5071<`, ">STD-1DST-2,M3.5.0/2,", ">*86<",
 		`vpk.3.description">Park<`)
 	o.get(o.add(store.Linphone), 200, "sip:ann@acme.example", `"proxy_1"`, "sip:*86@acme.example")
+	o.noOffice = true
+	o.get(o.add(store.Snom), 200, ">*97<")
 }
 
 func TestOnlyAValidURLYieldsThePassword(t *testing.T) {

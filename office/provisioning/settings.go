@@ -64,7 +64,7 @@ func (c Config) settingsOf(ctx context.Context, l login) (Settings, error) {
 		return Settings{}, err
 	}
 	office, err := c.Directory.Office(ctx, account.CustomerID)
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrNotFound) { // a customer with the default settings has no row
 		return Settings{}, err
 	}
 	s := Settings{

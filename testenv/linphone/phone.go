@@ -50,6 +50,7 @@ type Phone struct {
 	commands   *os.File // its standard input
 	read       int      // output consumed by awaitOutput
 	recordings int
+	remote     bool // it has a SetupURL
 }
 
 // Start starts a phone. It ends with the test.
@@ -63,7 +64,7 @@ func Start(t testing.TB, o Options) *Phone {
 	if err != nil {
 		t.Fatalf("making a directory for %s: %v", o.Name, err)
 	}
-	p := &Phone{name: o.Name, dir: dir}
+	p := &Phone{name: o.Name, dir: dir, remote: o.SetupURL != ""}
 	voice := tone.Silence(8000, talkTime)
 	if o.Tone != 0 {
 		voice = tone.Sine(8000, o.Tone, -20, talkTime)
@@ -104,7 +105,8 @@ func (o Options) configuration(port int) string {
 		lines = append(lines, "avpf=1", "[net]", "firewall_policy=ice")
 	}
 	if o.SetupURL != "" {
-		lines = append(lines, "[misc]", "config-uri="+o.SetupURL, "[sip]", "root_ca="+o.CA)
+		lines = append(lines, "[misc]", "config-uri="+o.SetupURL, "[sip]", "root_ca="+o.CA,
+			"[video]", "capture=0", "display=0", "automatically_initiate=0")
 	}
 	if o.Registrar != "" {
 		host, _, _ := strings.Cut(o.Registrar, ":")
@@ -202,6 +204,11 @@ func (p *Phone) talk(ctx context.Context, command string) error {
 }
 
 func (p *Phone) recorded(ctx context.Context, begin func() error) error {
+	if p.remote && p.recordings == 0 { // loading the configuration has reset the file
+		if err := p.send("play " + p.file("voice.wav")); err != nil {
+			return err
+		}
+	}
 	p.recordings++
 	if err := errors.Join(p.send("record "+p.recording()), begin()); err != nil {
 		return err

@@ -5,6 +5,10 @@
     <entry name="media_encryption" overwrite="true">{{if eq .Server.Transport "tls"}}srtp{{else}}none{{end}}</entry>
     <entry name="rls_uri" overwrite="true"></entry>
   </section>
+  {{- /* While its first server is down, Linphone would answer an offer of IPv4 with an IPv6 address, and have no audio. */}}
+  <section name="rtp">
+    <entry name="prefer_ipv6" overwrite="true">0</entry>
+  </section>
   <section name="auth_info_0">
     <entry name="username" overwrite="true">{{.User}}</entry>
     <entry name="userid" overwrite="true">{{.Login}}</entry>
