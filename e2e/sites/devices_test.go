@@ -73,7 +73,7 @@ func TestDevicesAtAnotherSite(t *testing.T) {
 	w.do("alpha-1", "devices", "remove", "bob", "Lost", "--yes")
 	w.until("the lost phone's subscription ends", lostLampEnded)
 	for _, at := range []string{"alpha-1", "beta-1"} {
-		shown := w.do(at, "users", "show", "bob", "--json")
+		shown := w.do(at, "users", "show", "bob", "--output", "json")
 		if strings.Count(shown, `"contact"`) != 1 || !strings.Contains(shown, "Kept") {
 			t.Errorf("the phones at %s: %s", at, shown)
 		}
