@@ -28,9 +28,10 @@ type digestResult struct {
 	challenge []signaling.Header
 }
 
-func (e *Engine) checkDigest(ctx context.Context, from signaling.Origin, r screening.Request, fromTrusted bool) (digestResult, error) {
+func (e *Engine) checkDigest(
+	ctx context.Context, from signaling.Origin, domain string, r screening.Request, fromTrusted bool,
+) (digestResult, error) {
 	a := &e.admission
-	domain := e.queryDomain(ctx, from)
 	challenger := a.Challenger.In(domain)
 	var verdict screening.Verdict
 	var err error
@@ -88,11 +89,16 @@ func (e *Engine) judgeDigest(by *screening.Challenger, verdict screening.Verdict
 
 // authenticate sets the call's user, or challenges the caller.
 func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.Invite, fromTrusted bool) *call.Rejection {
+	return e.authenticateIn(ctx, c, in, e.queryDomain(ctx, in.Origin), fromTrusted)
+}
+
+// authenticateIn is authenticate in a SIP domain, or for "" in the node's realm.
+func (e *Engine) authenticateIn(ctx context.Context, c *call.Call, in *signaling.Invite, domain string, fromTrusted bool) *call.Rejection {
 	r := screening.Request{Authorization: in.Header("Authorization"), Method: "INVITE", URI: in.URI(), Source: in.Source().Addr()}
 	if len(r.Authorization) > 0 {
 		c.AnswersChallenge()
 	}
-	d, err := e.checkDigest(ctx, in.Origin, r, fromTrusted)
+	d, err := e.checkDigest(ctx, in.Origin, domain, r, fromTrusted)
 	switch {
 	case err != nil:
 		return c.StoreFailed("digest", err)
@@ -140,7 +146,7 @@ func (e *Engine) login(ctx context.Context, from signaling.Origin, method, calle
 		return digestResult{}, &signaling.Rejection{Status: 403}
 	}
 	r := digestRequest(from, method)
-	d, err := e.checkDigest(ctx, from, r, screening.FromTrusted(rules, caller))
+	d, err := e.checkDigest(ctx, from, e.queryDomain(ctx, from), r, screening.FromTrusted(rules, caller))
 	if err != nil {
 		return digestResult{}, unavailable
 	}

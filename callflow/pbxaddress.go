@@ -1,6 +1,7 @@
 package callflow
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -50,7 +51,7 @@ func (e *Engine) screenAddress(
 		return nil
 	}
 	// One forged datagram would place a toll call. The ACK that proves its source only follows the callee's answer.
-	rejection := e.authenticate(ctx, c, in, false)
+	rejection := e.authenticateIn(ctx, c, in, cmp.Or(e.queryDomain(ctx, in.Origin), user.Domain()), false) // it may name only IP addresses
 	if rejection != nil && rejection.Challenge {
 		const why = "over UDP a PBX needs its password; or use TCP, or have the operator set --pbx-trust-udp"
 		rejection.WithWarning(why).Detail = why

@@ -107,6 +107,9 @@ func phonesOf(v v1.SIPUser) string {
 		}
 		list = append(list, text)
 	}
+	if v.PBXAddress != "" {
+		list = append(list, "PBX at "+v.PBXAddress)
+	}
 	return strings.Join(list, ", ")
 }
 

@@ -54,6 +54,7 @@ func TestDevicesAreManaged(t *testing.T) {
 		{"customer", "PATCH " + all + "/App", `{"keys":["101"]}`, 422, "no lamp keys"},
 		{"customer", "DELETE " + all + "/App", "", 204, ""},
 		{"customer", "PATCH " + all + "/Desk", `{"timeZone":"Berlin"}`, 422, "Europe/Berlin"},
+		{"customer", "PATCH " + all + "/Desk", `{"name":".."}`, 422, "such as Desk"},
 		{"customer", "PATCH " + all + "/Desk", `{"keys":["bob"]}`, 422, "an extension or a feature code"},
 		{"customer", "PATCH " + all + "/desk", `{"keys":[" 101 ","*701 = Park"]}`, 200, `["101","*701=Park"]`},
 		{"operator", "PATCH /sip-users/ann", `{"pbx":true}`, 409, "cannot have devices"},

@@ -33,7 +33,7 @@ var userLayouts = []layout{
 	{"FusionPBX", "extension", append([]string{"extensionuuid", "domainuuid"}, freeSWITCHColumns...),
 		append([]string{"password", "enabled"}, freeSWITCHColumns...), fromFusionPBX},
 	{"FreeSWITCH", "id", freeSWITCHColumns, append([]string{"password", "domain"}, freeSWITCHColumns...), fromFreeSWITCH},
-	{"Asterisk", "name", []string{"md5secret", "defaultuser"},
+	{"Asterisk", "name", []string{"md5secret", "defaultuser", "callerid"},
 		[]string{"secret", "md5secret", "realm", "callerid", "namedpickupgroup"}, fromAsterisk},
 }
 

@@ -217,6 +217,9 @@ func applyDevice(d *store.Device, b v1.DeviceEdit) (err error) {
 		}
 	}
 	if b.Name != nil {
+		if strings.Trim(*b.Name, ". ") == "" { // a path could not name it
+			return problem.New(http.StatusUnprocessableEntity, "name: write a word, such as Desk")
+		}
 		d.Name, err = store.CleanName(*b.Name)
 	}
 	return err

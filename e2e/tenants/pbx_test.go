@@ -319,6 +319,9 @@ func usePBXInDomain(w *world) {
 	x.awaitKnown()
 	x.isCalled(out, x.block+"21")
 	x.as(x.block+"22").presents(out, x.block+"22")
+	w.command("users", "edit", "trunk@"+domain, "--pbx-trust-udp=false")
+	x.line = x.phone.Gateway(caller.Account{Server: w.sip, User: "trunk", Password: password, Tone: phoneTone})
+	x.as(x.block+"23").presents(out, x.block+"23")
 }
 
 func (x *exchange) cannotHave(field, address, because string) {
