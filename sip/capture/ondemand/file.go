@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/capture/pcapng"
 )
 
@@ -29,16 +28,20 @@ func (c *Coordinator) Collect(ctx context.Context, id ID) (File, error) {
 	if err != nil {
 		return File{}, err
 	}
-	parts := make([][]message, len(capture.holders))
-	group, ctx := errgroup.WithContext(ctx)
-	for i, n := range capture.holders {
-		group.Go(func() (err error) {
-			parts[i], err = readAll(ctx, n, id)
-			return err
-		})
+	type result struct {
+		messages []message
+		err      error
 	}
-	if err := group.Wait(); err != nil {
-		return File{}, err
+	read := func(ctx context.Context, n node) (r result) {
+		r.messages, r.err = readAll(ctx, n, id)
+		return r
+	}
+	var parts [][]message
+	for _, r := range fanout.InOrder(ctx, capture.holders, read) {
+		if r.err != nil {
+			return File{}, r.err
+		}
+		parts = append(parts, r.messages)
 	}
 	return File{capture, merge(parts)}, nil
 }

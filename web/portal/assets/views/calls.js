@@ -37,6 +37,7 @@ const outcomes = [['', 'Any'], ['failed', 'Failed'], ['in-progress', 'In progres
 const number = text => telephone(text) || 'withheld';
 
 function list({ items, next }, query) {
+  const firstLegs = items.filter(c => c.rootId === c.id || !items.some(first => first.id === c.rootId));
   return [
     head('Calls'),
     form('calls',
@@ -52,7 +53,8 @@ function list({ items, next }, query) {
       ['Duration', c => c.answeredAt ? since(c.answeredAt, c.endedAt) : ''],
       ['Outcome', outcome],
       ['Node', c => c.node.node],
-    ], items.filter(c => c.rootId === c.id || !items.some(first => first.id === c.rootId)), next ? 'No match among the calls searched so far. Next searches older ones.' : query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
+    ], firstLegs, next ? 'No match among the calls searched so far. Next searches older ones.'
+      : query.size ? 'No call was found. Try fewer digits, or leave a field empty.' : 'No calls yet.'),
     listing.pager({ items, next }),
   ];
 }
