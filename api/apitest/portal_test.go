@@ -33,7 +33,7 @@ func TestPortalFindsConferences(t *testing.T) {
 	b.Shows("room one", "room two")
 	b.Click("nav", "Calls")
 	b.Shows("The newest calls", "rings")
-	b.Type("[name=number]", "99999\r")
+	b.Type("[name=search]", "99999\r")
 	b.Shows("No call was found")
 	f.ask("customer", http.MethodPatch, "/api/v1/rooms/"+string(f.one.room.ID), `{"maxParticipants":50}`)
 	f.delivering()

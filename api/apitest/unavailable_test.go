@@ -222,10 +222,11 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 		case slices.Contains([]string{"Cluster", "Journal", callcontrol.ControlTag, "Queues", "Events"}, op.Tags[0]) &&
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
 			op.Tags[0] == "jambonz" && !strings.Contains(path, "/Applications"),
-			strings.Contains(path, "/scripts/"),
+			strings.Contains(path, "/scripts/"), strings.Contains(path, "/captures"),
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
 			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
-				op.OperationID != "list-groups",
+				op.OperationID != "list-groups" &&
+				(!strings.Contains(path, "/devices") || method == http.MethodGet && strings.Contains(path, "/sip-users/")),
 			op.OperationID == "get-phone-credentials", op.OperationID == "sign-out", strings.HasSuffix(path, "registrations"),
 			op.OperationID == "call-into-room", op.OperationID == "connect-numbers", op.OperationID == "explain-destination":
 			if named {

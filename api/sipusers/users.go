@@ -282,15 +282,16 @@ func (h UserResource) removeUser(ctx context.Context, in *struct {
 	if err := checkSelfService(ctx, h.customerSIPUsers); err != nil {
 		return nil, err
 	}
-	stored := store.SIPUser{Username: in.Username, Realm: h.realm}
-	if auth.CallerOf(ctx).Scope.CustomerID != "" || in.Realm != "" || stored.Domain() != "" { // else the name is exact, which saves a round trip
+	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, h.realm, in.Username)
+	stored := u
+	if auth.CallerOf(ctx).Scope.CustomerID != "" || in.Realm != "" || lookupErr != nil { // else the name is exact, which saves a round trip
 		var err error
 		if stored, err = visibleUser(ctx, h.store, h.realm, in.Realm, in.Username); err != nil {
 			return nil, err
 		}
+		u, customer, lookupErr = lookup.ReplicatedUser(ctx, h.replica, stored.Realm, stored.Username)
 	}
 	realm := stored.Realm
-	u, customer, lookupErr := lookup.ReplicatedUser(ctx, h.replica, realm, stored.Username)
 	if lookupErr != nil && !errors.Is(lookupErr, store.ErrNotFound) {
 		return nil, lookupErr
 	}

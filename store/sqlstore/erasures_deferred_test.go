@@ -216,7 +216,7 @@ func TestOnlyANewDatabaseHasAProtectionPeriod(t *testing.T) {
 
 // undoMigrations returns the statements that drop the columns and indexes of the migrations from a number on.
 func undoMigrations(t *testing.T, first int) []string {
-	additions := regexp.MustCompile(`(?m)^(?:ALTER TABLE (\w+) ADD COLUMN|CREATE (?:UNIQUE )?INDEX)(?: CONCURRENTLY)? IF NOT EXISTS (\w+)`)
+	additions := regexp.MustCompile(`(?m)^(?:ALTER TABLE (\w+) ADD COLUMN|CREATE (?:UNIQUE )?INDEX)(?: CONCURRENTLY)?(?: IF NOT EXISTS)? (\w+)`)
 	statements := []string{fmt.Sprint("DELETE FROM goose_db_version WHERE version_id >= ", first)}
 	files, _ := filepath.Glob("migrations/*.sql") // the pattern is well-formed
 	for _, file := range files {
