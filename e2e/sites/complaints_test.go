@@ -35,7 +35,7 @@ func TestComplaintsAreAnswered(t *testing.T) {
 	t.Parallel()
 	d := newHelpDesk(newWorld(t, 3, 1))
 
-	_, err := d.open("alpha", endpoint.UDP).Register(d.ctx, d.account("anna", "alpha-1", "a wrong secret"))
+	_, err := d.openPhone("alpha", endpoint.UDP).Register(d.ctx, d.account("anna", "alpha-1", "a wrong secret"))
 	if err == nil {
 		t.Fatal("a wrong password was accepted")
 	}
@@ -95,13 +95,14 @@ func newHelpDesk(w *world) helpDesk {
 	return helpDesk{w}
 }
 
-func (d helpDesk) open(site string, kind endpoint.Kind) *caller.Phone {
-	options, err := d.PhoneOptions(d.ctx, site, kind)
-	d.must(err)
+// openPhone returns a phone with a socket of its own.
+func (w *world) openPhone(site string, kind endpoint.Kind) *caller.Phone {
+	options, err := w.PhoneOptions(w.ctx, site, kind)
+	w.must(err)
 	options.Tones = []int{deskTone, trunkTone}
 	phone, err := caller.Open(options)
-	d.must(err)
-	d.Cleanup(func() { d.must(phone.Close()) })
+	w.must(err)
+	w.Cleanup(func() { w.must(phone.Close()) })
 	return phone
 }
 
@@ -113,7 +114,7 @@ func (d helpDesk) account(user, at, password string) caller.Account {
 func (d helpDesk) register(user, at string, kind endpoint.Kind, mute bool) *caller.Line {
 	a := d.account(user, at, deskPassword)
 	a.Apart = mute
-	line, err := d.open(d.process(at).Site, kind).Register(d.ctx, a)
+	line, err := d.openPhone(d.process(at).Site, kind).Register(d.ctx, a)
 	d.must(err)
 	for _, n := range d.Nodes() {
 		d.until(n.Name+" knows the phone of "+user, func() bool { return strings.Contains(d.do(n.Name, "users", "show", user, "-o", "json"), `"phones"`) })
@@ -123,7 +124,7 @@ func (d helpDesk) register(user, at string, kind endpoint.Kind, mute bool) *call
 
 // carrier returns the gateway of a new carrier, which has the route to a prefix.
 func (d helpDesk) carrier(name, prefix string, mute bool, flags ...string) *caller.Line {
-	phone := d.open("db", endpoint.UDP)
+	phone := d.openPhone("db", endpoint.UDP)
 	gateway := phone.Gateway(caller.Account{Server: d.process("beta-1").At(lab.SIPPort), User: "+" + prefix + "7654321", Tone: trunkTone, Apart: mute})
 	d.do("alpha-1", append([]string{"carriers", "set", name, phone.Local().String()}, flags...)...)
 	d.do("alpha-1", "routes", "add", name, "--number", prefix)

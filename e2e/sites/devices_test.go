@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
 )
@@ -48,9 +49,7 @@ func TestDevicesAtAnotherSite(t *testing.T) {
 	w.do("alpha-1", "rules", "add", "digest", "--position", "-1")
 	w.do("alpha-1", "users", "add", "bob", "--account", "lab")
 	register := func(a caller.Account) (*caller.Line, error) {
-		phone, err := w.Phone("beta")
-		w.must(err)
-		return phone.Register(w.ctx, a)
+		return w.openPhone("beta", endpoint.UDP).Register(w.ctx, a) // with a shared Contact, one binding would replace the other
 	}
 	setUp := func(name string) (url string, _ *caller.Line, lampEnded func() bool) {
 		url = w.do("alpha-1", "devices", "add", "bob", name, "--vendor", "yealink")
