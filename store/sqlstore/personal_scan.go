@@ -231,6 +231,9 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	if row.at.After(c.until) || row.hides(s) || !c.table.shared && !attended && !s.Reaches(row.customer, row.user) {
 		return
 	}
+	if c.table.isCall && row.customer == "" && s.Kind == personal.User && store.DomainOf(row.name) != "" && !row.is(s) {
+		return // the names in a refused call of another user mean users of its SIP domain
+	}
 	namesake := c.table.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
 	row.own = row.gone == 0 && (attended || row.is(s) && !namesake)
 	prose := !row.own && row.prose != 0 && s.Kind == personal.User
