@@ -137,7 +137,7 @@ func (l *lab) account() store.Account {
 // of checkpoints, of the database's failover, of a distant database, four for copies of recordings, three each for the office's state
 // and notifications, two for mailboxes, and one each for presence, queues, old transcripts, registrations, erasures, scrubbing,
 // films, chat files, push gateways and their refreshes.
-const parts = 49
+const parts = 52
 
 // With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
 func TestPartsAreCounted(t *testing.T) {
