@@ -98,7 +98,7 @@ func LoadTemplates(dir string) (Templates, error) {
 	return all, nil
 }
 
-// override tries the template with and without the optional settings, so that a mistake shows at the start and not at a phone.
+// override tries the template with and without the optional settings, so that an error shows at the start and not at a phone.
 func (t Templates) override(vendor store.Vendor, file string) error {
 	if _, err := t[vendor].ParseFiles(file); err != nil {
 		return err
