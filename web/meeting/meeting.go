@@ -23,7 +23,7 @@ func Handler(sockets ...string) http.Handler { return pages().Connecting(sockets
 
 var pages = sync.OnceValue(func() *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(File("base.css").Text, File("page.css").Text, File("meeting.css").Text)}
-	site := static.MustLoad(files, Prefix, styles, portal.BrandScript())
+	site := static.MustLoad(files, Prefix, append(portal.Shared(), styles)...)
 	site.Leads = func(name string) bool { return !strings.ContainsAny(name, "./") }
 	return site
 })

@@ -15,6 +15,7 @@
 //	choices.js  fields that choose between sets of fields, or several items
 //	dialogs.js  toast, ask, dialog
 //	words.js    dates, durations, numbers, money
+//	i18n.js     t and rich, which translate a text by the catalogues in lang/; language.js, which all pages share
 //	brand.js    the name, logo and colour of the operator or a customer
 //	icons.js    icons
 //	qrcode.js   QR codes

@@ -11,9 +11,6 @@ import (
 //go:embed assets
 var files embed.FS
 
-//go:embed assets/brand.js
-var brandScript []byte
-
 // Prefix is the path that the portal is served under.
 const Prefix = "/console/"
 
@@ -22,13 +19,15 @@ var Handler = sync.OnceValue(func() http.Handler {
 	return static.MustLoad(files, Prefix, tablesScript())
 })
 
-// BrandScript returns the module that applies the branding, for other pages to share.
-func BrandScript() static.File { return static.File{Name: "brand.js", Text: brandScript} }
-
-//go:embed assets/phonesignin.js
-var phoneSignInScript []byte
-
-// PhoneSignInScript returns the module by which the portal and the softphone sign out together.
-func PhoneSignInScript() static.File {
-	return static.File{Name: "phonesignin.js", Text: phoneSignInScript}
+// Shared returns the modules that the other pages use as if they were in their own folders: branding, translation, and the common
+// sign-out of the portal and the softphone.
+func Shared() (shared []static.File) {
+	for _, name := range []string{"brand.js", "language.js", "preferences.js", "phonesignin.js"} {
+		text, err := files.ReadFile("assets/" + name)
+		if err != nil { // the files are embedded
+			panic(err)
+		}
+		shared = append(shared, static.File{Name: name, Text: text})
+	}
+	return shared
 }

@@ -20,7 +20,7 @@ var (
 
 // shared are the meeting page's files that this page uses as if they were in its own folder.
 var shared = []string{
-	"socket.js", "sip.js", "servers.js", "turn.js", "loopback.js", "devices.js", "sound.js", "preferences.js", "dom.js",
+	"socket.js", "sip.js", "servers.js", "turn.js", "loopback.js", "devices.js", "sound.js", "dom.js",
 	"icon.svg", "jssip/jssip.min.js", "jssip/LICENSE.txt",
 }
 
@@ -31,7 +31,7 @@ const Prefix = "/phone/"
 func Handler(standby ...string) http.Handler {
 	styles := static.File{Name: "style.css", Text: slices.Concat(meeting.File("base.css").Text, style)}
 	sockets, _ := json.Marshal(append([]string{}, standby...)) // cannot fail
-	served := []static.File{styles, {Name: "standby.json", Text: sockets}, portal.BrandScript(), portal.PhoneSignInScript()}
+	served := append(portal.Shared(), styles, static.File{Name: "standby.json", Text: sockets})
 	for _, name := range shared {
 		served = append(served, meeting.File(name))
 	}

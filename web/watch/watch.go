@@ -24,5 +24,5 @@ const Prefix = weblink.WatchPath
 // Handler serves the page under Prefix.
 var Handler = sync.OnceValue(func() http.Handler {
 	styles := static.File{Name: "style.css", Text: slices.Concat(meeting.File("base.css").Text, style)}
-	return static.MustLoad(files, Prefix, styles, meeting.File("icon.svg"), portal.BrandScript())
+	return static.MustLoad(files, Prefix, append(portal.Shared(), styles, meeting.File("icon.svg"))...)
 })

@@ -1,7 +1,5 @@
 // German.
 export default {
-  'language.name': 'Deutsch',
-
   'prejoin.title': 'An der Konferenz teilnehmen',
   'prejoin.name': 'Ihr Name',
   'prejoin.code': 'Zugangscode',

@@ -1,7 +1,5 @@
 // English. The keys under refusal, ending, error and video end in the node's codes.
 export default {
-  'language.name': 'English',
-
   'prejoin.title': 'Join the conference',
   'prejoin.name': 'Your name',
   'prejoin.code': 'Access code',

@@ -1,7 +1,5 @@
 // Spanish.
 export default {
-  'language.name': 'Español',
-
   'prejoin.title': 'Unirse a la conferencia',
   'prejoin.name': 'Tu nombre',
   'prejoin.code': 'Código de acceso',

@@ -2,7 +2,7 @@
 
 import { drawChoices } from '../devices.js';
 import { element, field } from '../dom.js';
-import { catalogues, language, setLanguage, t } from '../i18n.js';
+import { language, languages, setLanguage, t } from '../i18n.js';
 import { playChime, watchLevel } from '../sound.js';
 
 /** @type {MediaDeviceKind[]} */
@@ -23,7 +23,7 @@ export function settingsView({ room, devices, meeting, panels }) {
     devices.microphone.open();
     element('audioinput').focus(); // the meter takes the button's place
   });
-  element('language').append(...Object.entries(catalogues).map(([code, texts]) => new Option(texts['language.name'], code)));
+  element('language').append(...Object.entries(languages).map(([code, name]) => new Option(name, code)));
   element('language').addEventListener('change', () => setLanguage(field('language').value));
   field('language').value = language;
 

@@ -1,4 +1,4 @@
-// Choices that the browser remembers between meetings. Its settings may forbid storage; they then last as long as the page.
+// Choices that the browser remembers between visits. Its settings may forbid storage; they then last as long as the page.
 
 const prefix = 'conclave.meeting.';
 /** @type {Map<string, string>} */

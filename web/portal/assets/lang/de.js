@@ -1,0 +1,3 @@
+// German.
+export default {
+};

@@ -1,0 +1,3 @@
+// English texts that differ from their keys: singular forms, and words with several meanings, whose keys name the meaning after a bar.
+export default {
+};

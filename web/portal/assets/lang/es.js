@@ -1,0 +1,3 @@
+// Spanish.
+export default {
+};
