@@ -40,14 +40,20 @@
 //
 // A button's action is one function:
 //
-//	button('Remove', async () => {
-//	  if (!await ask(`Remove ${room.name}?`, 'Its codes are free at once.', 'Remove', true)) return false;
+//	button(t('Remove'), async () => {
+//	  if (!await ask(t('Remove {name}?', room), t('Its codes are free at once.'), t('Remove'), true)) return false;
 //	  await remove(path('rooms', room.id));
-//	  toast(`Removed ${room.name}.`);
+//	  toast(t('Removed {name}.', room));
 //	})
 //
 // The function is not called again while it runs. Afterwards the page is reloaded, unless the function returned false.
 // An exception is shown to the user, so actions need no error handling. Forms have onsubmit, fields onchange and oninput.
+//
+// # Languages
+//
+// Each text that a customer can see goes through t or rich, as one single-quoted literal: the English text is the key. Texts are whole
+// sentences or labels with placeholders, since word order and endings differ between languages. For the same reason, shared parts take
+// whole texts: new Listing(t('Search rooms')), copy(link, t('Copy the link')). Operators get English throughout.
 //
 // # Rules
 //

@@ -3,6 +3,7 @@
 import { me } from './api.js';
 import { amount, checkbox, integer, list, picker, select, text } from './editor.js';
 import { tables } from './tables.js';
+import { t } from './i18n.js';
 
 /** @typedef {import('./editor.js').Field} Field */
 /** @typedef {import('./tables.js').Input} Input */
@@ -32,13 +33,13 @@ export const inputsOf = resource => ({
  * @param {Changes} [changes]
  * @returns {Field}
  */
-function fieldOf(input, { label = input.label, ...changes } = {}) {
+function fieldOf(input, { label = t(input.label), ...changes } = {}) {
   const name = input.path.slice(input.path.lastIndexOf('.') + 1);
-  const attributes = { says: input.hint, required: input.required, ...changes };
+  const attributes = { says: input.hint && t(input.hint), required: input.required, ...changes };
   const limited = { maxlength: input.maxLength, ...attributes };
   switch (input.kind) {
     case 'bool': return checkbox(label, name, attributes);
-    case 'enum': return select(label, name, input.choices ?? [], attributes);
+    case 'enum': return select(label, name, (input.choices ?? []).map(([value, words]) => [value, t(words)]), attributes);
     case 'int': case 'duration': return integer(label, name, { min: input.min ?? 0, max: input.max, ...attributes });
     case 'money': return amount(label, name, attributes);
     case 'list': return list(label, name, attributes);

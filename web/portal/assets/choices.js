@@ -3,6 +3,7 @@
 import { button, h } from './dom.js';
 import { drawFields, picker, readFields } from './editor.js';
 import { choice, tick } from './forms.js';
+import { t } from './i18n.js';
 
 /** @typedef {import('./editor.js').Field} Field */
 
@@ -46,7 +47,7 @@ export const multiPicker = (label, name, source) => ({
       input.focus();
       return false;
     };
-    const entry = h('div', { class: 'entry' }, picker(label, name, source).draw({}), button('Add another', add));
+    const entry = h('div', { class: 'entry' }, picker(label, name, source).draw({}), button(t('Add another'), add));
     return h('div', { role: 'group', 'aria-label': label }, entry, chosen);
   },
   read: form => ({ [name]: [...new Set(form.getAll(name).map(value => String(value).trim()).filter(Boolean))] }),

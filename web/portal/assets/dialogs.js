@@ -1,13 +1,14 @@
 // What is said to, and asked of, who uses the page.
 
 import { h, button } from './dom.js';
+import { t } from './i18n.js';
 
 /** toast says what has been done, for a while; or what went wrong, until somebody has read it. It may offer to do something:
  * [word, function]. */
 export function toast(text, bad, offer) {
   const box = document.getElementById('toasts');
   const close = () => one.remove();
-  const one = h('div', { class: bad ? 'toast bad' : 'toast', role: bad ? 'alert' : null }, h('p', null, text), offer && button(offer[0], async () => { close(); await offer[1](); }), button('Close', () => { close(); return false; }, { class: 'plain' }));
+  const one = h('div', { class: bad ? 'toast bad' : 'toast', role: bad ? 'alert' : null }, h('p', null, text), offer && button(offer[0], async () => { close(); await offer[1](); }), button(t('Close'), () => { close(); return false; }, { class: 'plain' }));
   for (const old of box.children) if (old.firstChild.textContent === text) old.remove();
   box.append(one);
   if (!bad) setTimeout(close, offer ? 15000 : 6000);
@@ -35,7 +36,7 @@ export function dialog(title, content, yes, danger, accept) {
       return false;
     } },
     h('h2', { id: 'question' }, title), content, problem,
-    h('div', { class: 'actions' }, danger !== undefined && button('Cancel', () => { box.close(); return false; }), h('button', { class: danger ? 'danger' : 'main' }, yes)));
+    h('div', { class: 'actions' }, danger !== undefined && button(t('Cancel'), () => { box.close(); return false; }), h('button', { class: danger ? 'danger' : 'main' }, yes)));
     const box = h('dialog', { 'aria-labelledby': 'question' }, form);
     box.addEventListener('close', () => { box.remove(); done(data); });
     document.body.append(box);

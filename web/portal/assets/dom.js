@@ -2,6 +2,8 @@
 // different: what has the focus keeps it, and what plays goes on.
 
 import { when } from './words.js';
+import { t } from './i18n.js';
+import { locale } from './language.js';
 
 /** h makes an element. Attributes that are null, undefined or false are left out; a function, such as
  * onclick, is called as listen says; key names the element among its siblings, so that it stays the same
@@ -70,7 +72,7 @@ export function table(caption, columns, items, empty) {
   if (items.length === 0) return h('p', { class: 'empty' }, empty);
   return h('div', { class: 'scroll' }, h('table', { role: 'table' },
     caption && h('caption', null, caption),
-    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map(([title, , cls]) => h('th', { role: 'columnheader', scope: 'col', class: cls }, title || h('span', { class: 'hidden' }, 'Actions'))))),
+    h('thead', { role: 'rowgroup' }, h('tr', { role: 'row' }, columns.map(([title, , cls]) => h('th', { role: 'columnheader', scope: 'col', class: cls }, title || h('span', { class: 'hidden' }, t('Actions')))))),
     h('tbody', { role: 'rowgroup' }, items.map(item => h('tr', { role: 'row', key: item.id }, columns.map(([title, content, cls]) =>
       h('td', { role: 'cell', class: cls, 'data-title': title }, content(item) ?? '')))))));
 }
@@ -83,12 +85,12 @@ export const action = (text, name, ...args) => button(text, (event, view) => vie
 
 /** source says that an answer is not from the database, and what is missing in it. */
 export function source(from) {
-  return from && h('p', null, word('The database is unavailable.', 'warn'), ' This data comes from the nodes.',
-    (from.silent ?? []).map(n => ` Conferences of node ${n.node} at site ${n.site} are missing: ${n.problem}.`));
+  return from && h('p', null, word(t('The database is unavailable.'), 'warn'), ' ', t('This data comes from the nodes.'),
+    (from.silent ?? []).map(n => [' ', t('Conferences of node {node} at site {site} are missing: {problem}.', n)]));
 }
 
 /** time shows an instant as who looks would write it. */
-export const time = text => text ? h('time', { datetime: text, title: new Date(text).toLocaleString(undefined, { dateStyle: 'full', timeStyle: 'long' }) }, when(text)) : '';
+export const time = text => text ? h('time', { datetime: text, title: new Date(text).toLocaleString(locale(), { dateStyle: 'full', timeStyle: 'long' }) }, when(text)) : '';
 
 /** word shows a state with its colour, which is never all that tells it. */
 export function word(text, kind) { return h('span', { class: kind }, text); }

@@ -5,6 +5,7 @@ import { ask, dialog, toast } from './dialogs.js';
 import { h } from './dom.js';
 import { choice, field, lines, tick } from './forms.js';
 import { query } from './listing.js';
+import { t } from './i18n.js';
 
 /** @typedef {Record<string, any>} Values an object of the API, or the body of a request */
 
@@ -35,7 +36,7 @@ export const integer = (label, name, attributes) => ({
 /** @type {SimpleField} an amount of money stays decimal text, and may be typed with a decimal comma */
 export const amount = (label, name, attributes) => ({
   draw: o => field(label, name, o[name],
-    { inputmode: 'decimal', pattern: ' *-?[0-9]+([.,][0-9]{1,6})? *', title: 'An amount such as 10.50', ...attributes }),
+    { inputmode: 'decimal', pattern: ' *-?[0-9]+([.,][0-9]{1,6})? *', title: t('An amount such as 10.50'), ...attributes }),
   read: form => {
     const value = entered(form, name);
     if (/^-?[1-9]\d{0,2},\d{3}$/.test(value)) {
@@ -132,7 +133,7 @@ export const filled = values => Object.fromEntries(Object.entries(values).filter
  * @param {string} [verb] the button's text
  * @returns {Promise<T | undefined>} the result of save
  */
-export async function editObject(title, fields, object, save, verb = 'Save') {
+export async function editObject(title, fields, object, save, verb = t('Save')) {
   /** @type {T | undefined} */
   let saved;
   await dialog(title, drawFields(fields, object), verb, false, async (/** @type {FormData} */ form) => {
@@ -143,7 +144,9 @@ export async function editObject(title, fields, object, save, verb = 'Save') {
       throw error;
     }
   });
-  for (const warning of /** @type {{warnings?: string[]} | undefined} */ (saved)?.warnings ?? []) toast(`Warning: ${warning}.`, true);
+  for (const warning of /** @type {{warnings?: string[]} | undefined} */ (saved)?.warnings ?? []) {
+    toast(t('Warning: {warning}.', { warning }), true);
+  }
   return saved;
 }
 
@@ -166,8 +169,8 @@ const pointToInputs = message => message.replace(/(?<=^|; )(?:\w+\.)*(\w+)(?:\[\
  * @param {string} consequence
  */
 export async function removeObject(name, path, consequence) {
-  if (!await ask(`Remove ${name}?`, consequence, 'Remove', true)) return false;
+  if (!await ask(t('Remove {name}?', { name }), consequence, t('Remove'), true)) return false;
   await remove(path);
-  toast(`Removed ${name}.`);
+  toast(t('Removed {name}.', { name }));
   return true;
 }

@@ -2,6 +2,7 @@
 
 import { get } from './api.js';
 import { button, h, table } from './dom.js';
+import { t } from './i18n.js';
 
 const pageSize = 50;
 const maxRequests = 10; // for one page
@@ -19,16 +20,16 @@ const typingPause = 250; // ms
 
 /** Listing holds a list's search text and position. Keep one for each list in a constant of the view's module. */
 export class Listing {
-  #noun;
+  #label;
   #source = '';
   #search = '';
   /** @type {string[]} the cursors that led to the current page */
   #cursors = [];
   #typing = 0;
 
-  /** @param {string} noun the items, in the plural: rooms */
-  constructor(noun) {
-    this.#noun = noun;
+  /** @param {string} label of the search field, such as "Search rooms" */
+  constructor(label) {
+    this.#label = label;
     window.addEventListener('hashchange', () => { this.#source = ''; this.#reset(''); }, { capture: true });
   }
 
@@ -77,13 +78,13 @@ export class Listing {
    * @param {unknown} empty
    */
   around(page, content, empty) {
-    const found = page.items.length > 0, none = this.searching ? `No ${this.#noun} match “${this.#search}”.` : empty;
+    const found = page.items.length > 0, none = this.searching ? t('Nothing matches “{text}”.', { text: this.#search }) : empty;
     return [(found || this.searching) && this.searchField(), found ? content : h('p', { class: 'empty' }, none), this.pager(page)];
   }
 
   /** searchField reloads the page when the typing pauses. */
   searchField() {
-    const label = `Search ${this.#noun}`;
+    const label = this.#label;
     const onsubmit = (/** @type {{target: HTMLFormElement}} */ { target }) => {
       clearTimeout(this.#typing);
       this.#reset(target.search.value.trim());
@@ -108,10 +109,10 @@ export class Listing {
       this.#cursors = cursors;
       target.closest('.pager')?.parentElement?.scrollIntoView();
     };
-    return (number > 1 || Boolean(next)) && h('div', { class: 'actions pager', role: 'group', 'aria-label': `Pages of ${this.#noun}` },
-      button('Previous', turn(this.#cursors.slice(0, -1)), { disabled: number === 1 }),
-      h('span', { class: 'soft' }, `Page ${number}`),
-      button('Next', turn([...this.#cursors, next ?? '']), { disabled: !next }));
+    return (number > 1 || Boolean(next)) && h('div', { class: 'actions pager', role: 'group', 'aria-label': t('Pages of the list') },
+      button(t('Previous'), turn(this.#cursors.slice(0, -1)), { disabled: number === 1 }),
+      h('span', { class: 'soft' }, t('Page {number}', { number })),
+      button(t('Next'), turn([...this.#cursors, next ?? '']), { disabled: !next }));
   }
 }
 

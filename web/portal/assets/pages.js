@@ -1,5 +1,7 @@
 // The pages: what the menu shows to whom, and the module of each. doc.go says what a module has to have.
 
+import { t } from './i18n.js';
+
 const customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
 const employee = ['member', 'receptionist'], people = [...all, ...employee];
 
@@ -7,52 +9,52 @@ const employee = ['member', 'receptionist'], people = [...all, ...employee];
  * an icon are not in the menu: others lead there, and parent names the menu entry that is highlighted meanwhile. */
 export const pages = Object.entries({
   '': [
-    { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
-    { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: ['receptionist'], module: () => import('./views/switchboard.js') },
-    { name: 'home', title: 'Meetings', icon: 'home', roles: employee, module: () => import('./views/meetings.js') },
+    { name: 'home', title: t('Home'), icon: 'home', roles: customer, module: () => import('./views/home.js') },
+    { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: ['receptionist'], module: () => import('./views/switchboard.js') },
+    { name: 'home', title: t('Meetings'), icon: 'home', roles: employee, module: () => import('./views/meetings.js') },
     { name: 'cluster', title: 'Cluster', icon: 'cluster', roles: operator, module: () => import('./views/cluster.js') },
     { name: 'journal', title: 'Journal', parent: 'cluster', roles: operator, module: () => import('./views/cluster/journal.js') },
     { name: 'keys', title: 'Keys', parent: 'cluster', roles: operator, module: () => import('./views/cluster/keys.js') },
     { name: 'setup', title: 'Setup', parent: 'cluster', roles: operator, module: () => import('./views/cluster/setup.js') },
   ],
-  Conferencing: [
-    { name: 'rooms', title: 'Rooms', icon: 'room', roles: people, module: () => import('./views/rooms.js') },
-    { name: 'conferences', title: 'Conferences', icon: 'conference', roles: people, module: () => import('./views/conferences.js') },
-    { name: 'recordings', title: 'Recordings', icon: 'recording', roles: people, module: () => import('./views/recordings.js') },
-    { name: 'transcripts', title: 'Transcripts', icon: 'transcript', roles: people, module: () => import('./views/transcripts.js') },
-    { name: 'prompts', title: 'Prompts', icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
+  [t('Conferencing')]: [
+    { name: 'rooms', title: t('Rooms'), icon: 'room', roles: people, module: () => import('./views/rooms.js') },
+    { name: 'conferences', title: t('Conferences'), icon: 'conference', roles: people, module: () => import('./views/conferences.js') },
+    { name: 'recordings', title: t('Recordings'), icon: 'recording', roles: people, module: () => import('./views/recordings.js') },
+    { name: 'transcripts', title: t('Transcripts'), icon: 'transcript', roles: people, module: () => import('./views/transcripts.js') },
+    { name: 'prompts', title: t('Prompts'), icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
   ],
-  Phone: [
-    { name: 'my-voicemail', title: 'Voice mail', icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
-    { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
-    { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
-    { name: 'my-phone', title: 'My phone', icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
+  [t('Phone')]: [
+    { name: 'my-voicemail', title: t('Voice mail'), icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
+    { name: 'my-calls', title: t('Call history'), icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
+    { name: 'my-forwarding', title: t('Forwarding'), icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
+    { name: 'my-phone', title: t('My phone'), icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
   ],
-  'Phone system': [
-    { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
-    { name: 'users', title: 'SIP users', icon: 'call', roles: all, module: () => import('./views/users.js') },
-    { name: 'voicemail', title: 'Voice mail', parent: 'users', roles: all, module: () => import('./views/voicemail.js') },
-    { name: 'callbacks', title: 'Callbacks', parent: 'users', roles: all, module: () => import('./views/callbacks.js') },
-    { name: 'office', title: 'Office settings', parent: 'users', roles: all, module: () => import('./views/office.js') },
-    { name: 'groups', title: 'Call groups', icon: 'group', roles: all, module: () => import('./views/groups.js') },
-    { name: 'queues', title: 'Wallboard', parent: 'groups', roles: all, module: () => import('./views/queues.js') },
-    { name: 'applications', title: 'Applications', icon: 'application', roles: all, module: () => import('./views/applications.js') },
+  [t('Phone system')]: [
+    { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
+    { name: 'users', title: t('SIP users'), icon: 'call', roles: all, module: () => import('./views/users.js') },
+    { name: 'voicemail', title: t('Voice mail'), parent: 'users', roles: all, module: () => import('./views/voicemail.js') },
+    { name: 'callbacks', title: t('Callbacks'), parent: 'users', roles: all, module: () => import('./views/callbacks.js') },
+    { name: 'office', title: t('Office settings'), parent: 'users', roles: all, module: () => import('./views/office.js') },
+    { name: 'groups', title: t('Call groups'), icon: 'group', roles: all, module: () => import('./views/groups.js') },
+    { name: 'queues', title: t('Wallboard'), parent: 'groups', roles: all, module: () => import('./views/queues.js') },
+    { name: 'applications', title: t('Applications'), icon: 'application', roles: all, module: () => import('./views/applications.js') },
   ],
-  Business: [
+  [t('Business')]: [
     { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers/index.js') },
     { name: 'accounts', title: 'Accounts', parent: 'customers', roles: operator, module: () => import('./views/accounts/index.js') },
     { name: 'numbers', title: 'Access numbers', parent: 'customers', roles: operator, module: () => import('./views/numbers/index.js') },
-    { name: 'accounts', title: 'Accounts', icon: 'customer', roles: customer, module: () => import('./views/accounts/index.js') },
-    { name: 'numbers', title: 'Access numbers', parent: 'accounts', roles: customer, module: () => import('./views/numbers/index.js') },
+    { name: 'accounts', title: t('Accounts'), icon: 'customer', roles: customer, module: () => import('./views/accounts/index.js') },
+    { name: 'numbers', title: t('Access numbers'), parent: 'accounts', roles: customer, module: () => import('./views/numbers/index.js') },
     { name: 'tariffs', title: 'Tariffs', icon: 'tariff', roles: operator, module: () => import('./views/tariffs.js') },
     { name: 'products', title: 'Products', parent: 'tariffs', roles: operator, module: () => import('./views/products.js') },
-    { name: 'usage', title: 'Billing', icon: 'usage', roles: all, module: () => import('./views/usage.js') },
-    { name: 'statements', title: 'Statements', parent: 'usage', roles: all, module: () => import('./views/billing/statements.js') },
+    { name: 'usage', title: t('Billing'), icon: 'usage', roles: all, module: () => import('./views/usage.js') },
+    { name: 'statements', title: t('Statements'), parent: 'usage', roles: all, module: () => import('./views/billing/statements.js') },
     { name: 'revenue', title: 'Revenue', parent: 'usage', roles: operator, module: () => import('./views/billing/revenue.js') },
     { name: 'counts', title: 'Users and numbers', parent: 'usage', roles: operator, module: () => import('./views/billing/counts.js') },
-    { name: 'prices', title: 'Prices', parent: 'accounts', roles: customer, module: () => import('./views/accounts/prices.js') },
+    { name: 'prices', title: t('Prices'), parent: 'accounts', roles: customer, module: () => import('./views/accounts/prices.js') },
     { name: 'prices', title: 'Prices', parent: 'customers', roles: operator, module: () => import('./views/accounts/prices.js') },
-    { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
+    { name: 'spreadsheets', title: t('Spreadsheets'), roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   ],
   Network: [
     { name: 'calls', title: 'Calls', icon: 'call', roles: operator, module: () => import('./views/calls.js') },
@@ -62,17 +64,17 @@ export const pages = Object.entries({
     { name: 'captures', title: 'SIP captures', icon: 'capture', roles: operator, module: () => import('./views/captures.js') },
     { name: 'codecs', title: 'Codecs', icon: 'codec', roles: operator, module: () => import('./views/codecs.js') },
   ],
-  Administration: [
-    { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
+  [t('Administration')]: [
+    { name: 'webhooks', title: t('Webhooks'), icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
     { name: 'tokens', title: 'API tokens', icon: 'token', roles: operator, module: () => import('./views/tokens.js') },
-    { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
-    { name: 'personal-data', title: 'Personal data', icon: 'lock', roles: ['customer', 'operator'], module: () => import('./views/personaldata.js') },
-    { name: 'retention', title: 'Retention', icon: 'hourglass', roles: all, module: () => import('./views/retention.js') },
-    { name: 'branding', title: 'Branding', icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },
-    { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
-    { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
+    { name: 'people', title: t('People'), icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+    { name: 'personal-data', title: t('Personal data'), icon: 'lock', roles: ['customer', 'operator'], module: () => import('./views/personaldata.js') },
+    { name: 'retention', title: t('Retention'), icon: 'hourglass', roles: all, module: () => import('./views/retention.js') },
+    { name: 'branding', title: t('Branding'), icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },
+    { name: 'audit', title: t('Audit'), icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
+    { name: 'account', title: t('My account'), icon: 'settings', roles: all, module: () => import('./views/account.js') },
   ],
-  Settings: [
-    { name: 'account', title: 'My account', icon: 'settings', roles: employee, module: () => import('./views/account.js') },
+  [t('Settings')]: [
+    { name: 'account', title: t('My account'), icon: 'settings', roles: employee, module: () => import('./views/account.js') },
   ],
 }).flatMap(([group, list]) => list.map(page => ({ ...page, group })));

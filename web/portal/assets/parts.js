@@ -3,6 +3,7 @@
 import { h, button } from './dom.js';
 import { icon } from './icons.js';
 import { toast } from './dialogs.js';
+import { t } from './i18n.js';
 
 /** head is the title of a page, with what can be done there. */
 export const head = (title, ...actions) => h('div', { class: 'head' }, h('h1', null, title), h('div', { class: 'actions' }, actions));
@@ -17,7 +18,7 @@ export const facts = list => h('dl', null, list.map(([term, value]) => value !==
 export const link = (to, text, attributes) => h('a', { href: '#' + to, ...attributes }, text);
 
 /** toClipboard copies a text. Without HTTPS, browsers have only the old way. */
-export async function toClipboard(text, what) {
+export async function toClipboard(text, done = t('Copied.')) {
   if (navigator.clipboard) await navigator.clipboard.writeText(text);
   else {
     const field = h('textarea', null, text);
@@ -26,12 +27,12 @@ export async function toClipboard(text, what) {
     document.execCommand('copy');
     field.remove();
   }
-  toast(`Copied ${what}.`);
+  toast(done);
   return false;
 }
 
 /** copy is a button that copies a text. */
-export const copy = (text, what) => button([icon('copy'), h('span', { class: 'hidden' }, `Copy ${what}`)], () => toClipboard(text, what), { class: 'plain', title: `Copy ${what}` });
+export const copy = (text, label) => button([icon('copy'), h('span', { class: 'hidden' }, label)], () => toClipboard(text), { class: 'plain', title: label });
 
 /** finder is a field that hides what does not have the text in it, of the elements that the selector names. */
 export const finder = (label, selector, attributes) => h('label', { class: 'finder' }, h('span', { class: 'hidden' }, label), h('input', { type: 'search', placeholder: label, oninput: ({ target }) => {

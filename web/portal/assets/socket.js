@@ -2,6 +2,7 @@
 // and repeats the commands that have had no response.
 
 import { Refused, token } from './api.js';
+import { t } from './i18n.js';
 
 const retryPause = 500, maxRetryPause = 5000; // ms
 const connectTimeout = 5000; // ms until the first heartbeat
@@ -64,7 +65,7 @@ export class Socket {
     let timer = 0;
     return new Promise((resolve, reject) => {
       this.#pending.set(requestId, { text, keyed: Boolean(command.idempotencyKey), resolve, reject });
-      timer = setTimeout(() => reject(new Error('No node has responded. Check whether the command took effect.')), commandTimeout);
+      timer = setTimeout(() => reject(new Error(t('No node has responded. Check whether the command took effect.'))), commandTimeout);
       this.#transmit(requestId);
     }).finally(() => {
       clearTimeout(timer);
@@ -74,7 +75,7 @@ export class Socket {
 
   close() {
     this.#disconnect();
-    for (const { reject } of this.#pending.values()) reject(new Error('The switchboard was closed before the node responded.'));
+    for (const { reject } of this.#pending.values()) reject(new Error(t('The switchboard was closed before the node responded.')));
   }
 
   #connect() {

@@ -1,5 +1,7 @@
 // The API identifies a SIP user in a customer's domain as 101@acme.example.com. Its people know it as 101.
 
+import { t } from './i18n.js';
+
 /** @param {string} username */
 export const localName = username => username.split('@')[0];
 
@@ -12,5 +14,5 @@ export const displayName = ({ username, name }) => name || localName(username);
  * @returns {[string, string][]}
  */
 export const addressRows = ({ server, username, domain }) => domain
-  ? [['SIP domain', domain], ['Outbound proxy', server], ['Username', username]]
-  : [['SIP server', server], ['Username', username]];
+  ? [[t('SIP domain'), domain], [t('Outbound proxy'), server], [t('Username'), username]]
+  : [[t('SIP server'), server], [t('Username'), username]];

@@ -1,6 +1,8 @@
 // Dates, spans of time, numbers and money, as who looks writes them.
 
-const format = options => { const f = new Intl.DateTimeFormat(undefined, options); return at => f.format(new Date(at)); };
+import { locale } from './language.js';
+
+const format = options => { const f = new Intl.DateTimeFormat(locale(), options); return at => f.format(new Date(at)); };
 const clock = format({ timeStyle: 'short' });
 const thisYear = format({ month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit' });
 const anyYear = format({ dateStyle: 'medium', timeStyle: 'short' });
@@ -28,15 +30,15 @@ export function span(seconds) {
 /** since is how long something has lasted. */
 export const since = (from, to) => span(((to ? new Date(to) : Date.now()) - new Date(from)) / 1000);
 
-export const number = n => new Intl.NumberFormat().format(n);
+export const number = n => new Intl.NumberFormat(locale()).format(n);
 
 /** money writes an amount with the currency's usual digits. */
-export const money = (amount, currency) => new Intl.NumberFormat(undefined, { style: 'currency', currency, signDisplay: 'negative' }).format(amount);
+export const money = (amount, currency) => new Intl.NumberFormat(locale(), { style: 'currency', currency, signDisplay: 'negative' }).format(amount);
 
 /** exact writes a rate or a single charge with all its digits: Intl reads decimal text without rounding it. */
-export const exact = (amount, currency) => new Intl.NumberFormat(undefined, { style: 'currency', currency, maximumFractionDigits: 6 }).format(amount);
+export const exact = (amount, currency) => new Intl.NumberFormat(locale(), { style: 'currency', currency, maximumFractionDigits: 6 }).format(amount);
 
-/** count is a number with its noun: 1 room, 2 rooms. */
+/** count is a number with its noun: 1 room, 2 rooms. It is English, for the operator's pages. */
 export const count = (n, one, many = one + 's') => `${number(n)} ${n === 1 ? one : many}`;
 
 /** telephone writes the number of a caller; what is none stays as it is. */

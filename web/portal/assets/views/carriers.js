@@ -15,7 +15,7 @@ export const every = 5000;
 
 export const open = formAtNew(addCarrier);
 
-const listing = new Listing('carriers');
+const listing = new Listing('Search carriers');
 
 export async function load(what, id, hours) {
   if (what === 'figures' && id) return { charts: await loadFigures(id, hours), hours };

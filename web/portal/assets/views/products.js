@@ -18,7 +18,7 @@ export const every = 0;
 
 export const open = formAtNew(add);
 
-const products = new Listing('products');
+const products = new Listing('Search products');
 
 /** @param {string} [id] */
 export const load = id => id && id !== 'new' ? get(path('products', id)) : products.load('/products');

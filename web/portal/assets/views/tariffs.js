@@ -19,7 +19,7 @@ export const every = 0;
 
 export const open = formAtNew(add);
 
-const tariffs = new Listing('tariffs');
+const tariffs = new Listing('Search tariffs');
 
 /**
  * @param {string} [id]

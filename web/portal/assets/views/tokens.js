@@ -19,7 +19,7 @@ import { showSecret } from './secret.js';
 export const every = 0;
 export const open = addOnOpen('tokens', add);
 
-const listing = new Listing('tokens');
+const listing = new Listing('Search tokens');
 
 const inputs = inputsOf('tokens');
 const nameField = inputs.one('name', { pattern: '[\\p{L}\\p{N}][\\p{L}\\p{N} ._@\\-]*', title: 'Letters, digits, spaces and . _ @ -' });
