@@ -180,6 +180,7 @@ const (
 	CauseProgram       ReleaseCause = "program"        // an application ended the call
 	CauseProgramFailed ReleaseCause = "program-failed" // its application timed out or failed
 	CauseReferred      ReleaseCause = "referred"       // a peer has made the call in our place, after a REFER
+	CauseCallerBlocked ReleaseCause = "caller-blocked" // the called customer has blocked the caller
 )
 
 // ConferenceEvent is one entry of a conference's history. Replayed in order (conference/roster), the events yield the participants, roles
