@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callrecord"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -58,6 +59,7 @@ var checkpointParts = map[string]reflect.Type{
 	"conferencing": reflect.TypeFor[conferencing.Saved](),
 	"attendant":    reflect.TypeFor[attendant.Saved](),
 	"hairpin":      reflect.TypeFor[hairpin.Saved](),
+	"callrecord":   reflect.TypeFor[callrecord.Saved](),
 	"member":       reflect.TypeFor[member.Saved](),
 	"outbound":     reflect.TypeFor[outbound.Saved](),
 	"park":         reflect.TypeFor[park.Saved](),

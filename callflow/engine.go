@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callrecord"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/directory"
@@ -108,11 +109,16 @@ func New(c Config) *Engine {
 		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, InviteTokens: c.Cluster.InviteTokens,
 		LocalTerm: func(id store.ParticipantID) uint64 { return e.Members.Term(id) },
 	})
+	recordings := &callrecord.Service{Directory: e.Directory}
 	e.Members = member.New(e.Node, member.Config{
 		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, InviteTokens: c.Cluster.InviteTokens, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, OfferVideo: e.video.Follow, Directory: e.Directory,
-		Bridge: func(of *call.Call) { e.Bridges.Attach(of) }, Silent: c.Cluster.Silent,
+		Bridge: func(of *call.Call) {
+			e.Bridges.Attach(of)
+			recordings.Attach(of)
+		},
+		Silent: c.Cluster.Silent,
 	})
 	e.Node.Users = e.Directory
 	e.Bridges = peermedia.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
@@ -141,7 +147,7 @@ func New(c Config) *Engine {
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 		Files: e.ChatFiles,
 	})
-	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency}
+	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency, recordings}
 	return e
 }
 

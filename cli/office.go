@@ -87,6 +87,13 @@ func printOffice(p printer, v v1.Office) error {
 	w := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
 	fmt.Fprintf(w, "customer\t%s\nvoice mail\t%s\nintercom\t%s\n", plain(v.CustomerName), onOrOff(v.VoiceMail), onOrOff(v.Intercom))
 	fmt.Fprintf(w, "ring time\t%v\npark time\t%v\n", time.Duration(v.RingSeconds)*time.Second, time.Duration(v.ParkSeconds)*time.Second)
+	if r := v.Recording; r.Allowed {
+		kept := "as the node's default"
+		if r.RetentionDays > 0 {
+			kept = fmt.Sprintf("for %d days", r.RetentionDays)
+		}
+		fmt.Fprintf(w, "recording\tallowed; announcement %s; kept %s\n", onOrOff(r.Announce), kept)
+	}
 	fmt.Fprint(w, "\nFEATURE\tCODE\tPURPOSE\n")
 	for _, c := range v.Codes {
 		code := v1.CodeOff

@@ -129,7 +129,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 		rec, err := c.newRecordingAs(k.Recording)
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 			rec.Name = c.recordingName()
-			return r.StartRecording(now, rec, k.By)
+			ended := endCallRecording(r, now) // this one outlasts a transfer, and no party can stop it
+			started, err := r.StartRecording(now, rec, k.By)
+			return append(ended, started...), err
 		}, err
 	}
 	if k.Verb == SetCaptions {

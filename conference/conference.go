@@ -59,6 +59,7 @@ type Conference struct {
 	parting        Parting     // of the party that has ended a bridge
 	displaced      displacement
 	last           lastCaller
+	callRecorder   callRecorder
 	leaveBy        time.Time // deadline for its callers to follow a move; zero: not moving
 }
 
@@ -426,6 +427,7 @@ func (c *Conference) carryOut(decide decision) (gone []*Seat, err error) {
 	}
 	now := c.host.config.Clock.Now().UTC()
 	events, err := decide(c.roster, now)
+	events = append(events, c.callRecorder.follow(c, now, events)...)
 	return c.settle(append(events, c.last.endIfDeserted(c, now)...)), err
 }
 

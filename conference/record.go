@@ -114,7 +114,8 @@ func (c *Conference) carryRecording(e roster.Event) {
 func recordingRow(room *Spec, rec roster.Recording) store.Recording {
 	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference,
 		RoomName: cmp.Or(rec.Name, room.Name), Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent,
-		Retention: room.Recording.Retention, StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}
+		Retention: cmp.Or(rec.Call.Retention, room.Recording.Retention), StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By,
+		Call: room.Root.Call, Users: rec.Call.Users}
 }
 
 // beginSegment starts a new segment, and ends the current one. The lock is held.
@@ -219,7 +220,7 @@ func (b *Branch) soundRecording(e roster.Event) {
 	}
 	switch e.Kind {
 	case roster.RecordingStarted:
-		b.playToAll(b.announce.say(prompt.RecordingStarted)...)
+		b.playToAll(b.announce.say(recordingPrompt(*e.Recording, prompt.RecordingStarted))...)
 		for id, c := range b.callers {
 			c.recordingAnnounced = b.mode(id).Hears
 		}
@@ -245,5 +246,5 @@ func (c *Caller) announceRecording() {
 		return
 	}
 	c.recordingAnnounced = true
-	c.say(prompt.IsRecorded)
+	c.say(recordingPrompt(r.Recording(), prompt.IsRecorded))
 }

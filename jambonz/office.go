@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/callrecord"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -47,6 +48,10 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, want)
 	case k.Verb == control.Deflect:
 		handled, err = k.deflectCaller(ctx)
+	case k.Verb == control.RecordPhone:
+		if err = callrecord.Press(ctx, k.call, k.On); err != nil {
+			err = notNow(err.Error())
+		}
 	case k.Verb == control.Park:
 		o.Slot, err = k.park(ctx)
 	case k.Verb == control.Refer:

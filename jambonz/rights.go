@@ -49,7 +49,8 @@ func (a *Application) factsOf(ctx context.Context, live callinfo.Call) rights.Ca
 		ctx, cancel := a.node.StoreContext(directory.Local(ctx))
 		defer cancel()
 		user, _ := a.config.Directory.User(ctx, live.User)
-		facts.PhoneAccount = user.AccountID
+		facts.PhoneAccount, facts.PhoneRecords = user.AccountID, user.RecordCalls
+		facts.RecordingAllowed = a.config.Directory.Settings(ctx, live.Customer).Recording.Allowed
 	}
 	return facts
 }

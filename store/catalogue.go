@@ -147,6 +147,8 @@ type SIPUser struct {
 	PickupGroup string `json:",omitzero"`
 	// VoiceMail sends unanswered calls to the user's mailbox. Its default is Office.VoiceMail.
 	VoiceMail Switch `json:",omitzero"`
+	// RecordCalls takes effect while Office.Recording allows it.
+	RecordCalls RecordCalls `json:",omitzero"`
 	// Email is the address of the person whose phone this is, or empty.
 	Email string `json:",omitzero"`
 	// PBX makes the user the trunk of a PBX.

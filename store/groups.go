@@ -40,6 +40,8 @@ type GroupSettings struct {
 	MaxWaiting int           `json:",omitzero"` // callers; 0 is the default
 	// WrapUp is how long an agent gets no call after one has ended.
 	WrapUp time.Duration `json:",omitzero"`
+	// RecordCalls records the calls that agents take, while Office.Recording allows it.
+	RecordCalls bool `json:",omitzero"`
 	// AnnouncePosition tells callers their position while they wait.
 	AnnouncePosition bool `json:",omitzero"`
 	// Callback lets a caller hang up and keep its place. The group's account pays for calling it back.
@@ -119,6 +121,8 @@ func (s GroupSettings) validateKind() error {
 		return invalid(field, s.Kind, "only a queue has a longest wait, a limit of waiting callers and a wrap-up time")
 	case s.Kind != GroupQueue && (s.AnnouncePosition || s.Callback):
 		return invalid(field, s.Kind, "only a queue announces positions and calls back")
+	case s.Kind != GroupQueue && s.RecordCalls:
+		return invalid(field, s.Kind, "only a queue records its calls")
 	case s.Kind != GroupHours && s.Hours != nil:
 		return invalid(field, s.Kind, "only the kind hours has opening hours")
 	case s.Kind != GroupMenu && s.Menu != nil:

@@ -60,6 +60,7 @@ type Office struct {
 	ParkTime time.Duration `json:",omitzero"`
 	// Emergency has the locations of the phones, and the front desk.
 	Emergency EmergencySettings `json:",omitzero"`
+	Recording CallRecording     `json:",omitzero"`
 	// SpeedDials are the destinations that all users share, by their digits.
 	SpeedDials map[string]string `json:",omitempty"`
 	// CallLinkVersion is that of the valid call links. Raising it revokes them.
@@ -134,7 +135,7 @@ func (o Office) Validate() error {
 			return err
 		}
 	}
-	return first(identified("customer of the office", o.CustomerID), o.validateCodes(),
+	return first(identified("customer of the office", o.CustomerID), o.validateCodes(), o.Recording.validate(),
 		optionalSeconds("ring time", o.RingTime, MaxRingTime), optionalSeconds("park time", o.ParkTime, MaxParkTime))
 }
 

@@ -50,6 +50,11 @@ type Recording struct {
 	Reason       RecordingEnd    `json:"Reason"`
 	RemovedAt    time.Time       `json:"RemovedAt"` // zero: not removed. Its files, and then its rows, are deleted soon after
 	RemovedBy    string          `json:"RemovedBy"` // "api:TOKEN-NAME", or RemovedByRetention
+
+	// Call is the Root of the recorded phone call. It is empty for a stored room.
+	Call CallID `json:"Call,omitempty"`
+	// Users has the SIPUser.Key of each party who may hear it, or "". Only recordings by CallRecording have any.
+	Users [2]string `json:"Users,omitzero"`
 }
 
 // RemovedByRetention is the Recording.RemovedBy of an expired recording.
@@ -93,6 +98,8 @@ type RecordingSegment struct {
 type RecordingFilter struct {
 	RoomID       RoomID
 	ConferenceID ConferenceID // in which it began or continued
+	Calls        []CallID     // roots
+	User         string       // one of Recording.Users
 }
 
 // maxRetention bounds a room's retention, in days: a hundred years.

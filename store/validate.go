@@ -327,6 +327,7 @@ func (u SIPUser) Validate() error {
 		validateExtension(u.Extension),
 		u.PBX.validate(u.Username),
 		u.validateDevices(),
+		u.RecordCalls.validate(),
 		digits("number of the SIP user", u.Number),
 		identified("account of the SIP user", u.AccountID),
 		needed("SIP user name", u.Username),

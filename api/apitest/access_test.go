@@ -156,6 +156,7 @@ func bodies(d tenantData) map[string]string {
 		"hold-call":             `{"on":true}`,
 		"mute-call":             `{"on":true}`,
 		"record-call":           `{"on":true}`,
+		"record-phone-call":     `{"on":true}`,
 		"redirect-call":         `{"url":"/next"}`,
 		"transfer-call":         `{"user":"bob"}`,
 		"whisper-call":          `{"text":"Hello"}`,

@@ -78,7 +78,7 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 		p := named("sip-user", v.Username+"@"+v.Realm, v.Username, v.CustomerID, nil)
 		p.Fields = map[string]string{"accountId": string(v.AccountID), "password": v.HA1MD5, "callsOut": fmt.Sprint(v.CallsOut),
 			"username": v.Username, "name": v.Name, "number": v.Number, "extension": v.Extension, "pickupGroup": v.PickupGroup,
-			"voiceMail": string(v.VoiceMail), "email": v.Email}
+			"voiceMail": string(v.VoiceMail), "email": v.Email, "recordCalls": string(v.RecordCalls)}
 		maps.Copy(p.Fields, rest.FieldsOf(sipusers.PBXView(v.PBX)))
 		for _, d := range v.Devices.List() {
 			for name, value := range rest.FieldsOf(sipusers.DeviceView(v.SIPUser, d)) {

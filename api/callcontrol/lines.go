@@ -44,7 +44,8 @@ func (h *liveCalls) lineViews(ctx context.Context, scope store.Scope, calls []ca
 
 func lineView(c callinfo.Call) v1.CallLine {
 	v := v1.CallLine{User: c.User, State: "active", Remote: c.Remote, RemoteName: c.RemoteName, Slot: c.Slot,
-		HairpinCallID: string(c.Hairpin), Answerable: c.Answerable}
+		HairpinCallID: string(c.Hairpin), Answerable: c.Answerable,
+		Recording: c.Recording.On, CanStartRecording: c.Recording.CanStart, CanStopRecording: c.Recording.CanStop}
 	switch {
 	case c.Slot != 0:
 		v.State = "parked"

@@ -78,6 +78,7 @@ func (h *liveCalls) registerCommands(s *rest.Server) {
 	h.registerToggle(s, control.Hold, "hold", "Put a call on hold with music, or resume it")
 	h.registerToggle(s, control.Mute, "mute", "Mute or unmute a call; a self-muted caller is asked to unmute")
 	h.registerToggle(s, control.Record, "record", "Record a call's conversation, now or as soon as it is connected")
+	h.registerToggle(s, control.RecordPhone, "record-phone", "Start or stop a recording as the Record button of the call's phone does")
 	registerCommand(s, h, "redirect", "Redirect a call to new verbs", func(b v1.Script) (control.Command, error) {
 		k := control.Command{Verb: control.Redirect}
 		return k, h.readScript(b, &k.Hook, &k.Verbs)

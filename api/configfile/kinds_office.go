@@ -36,7 +36,7 @@ func userKind() *kind {
 			}},
 		},
 		extra:    []*field{extraField[[]string](listenersKey, "The colleagues who share its mailbox", traits{write: writeListeners})},
-		defaults: fixed(values{"calls-out": true, "voice-mail": "default"}),
+		defaults: fixed(values{"calls-out": true, "voice-mail": "default", "record-calls": "on-demand"}),
 		view: func(s *session, o *object, view body) {
 			o.customer = cmp.Or(o.customer, s.state.customerOf(view.text("accountId")))
 			o.values["voice-mail"] = cmp.Or(view.text("voiceMail"), "default")
@@ -237,7 +237,9 @@ func officeKind() *kind {
 		traits: map[string]traits{
 			"codes": {deletion: new(v1.CodeDefault)}, "speed-dials": {dialled: true, pruned: true, deletion: new("")}, locations: {pruned: true},
 		},
-		defaults: fixed(values{"ring-seconds": store.DefaultRingTime.Seconds(), "park-seconds": store.DefaultParkTime.Seconds()}),
+		defaults: fixed(values{
+			"ring-seconds": store.DefaultRingTime.Seconds(), "park-seconds": store.DefaultParkTime.Seconds(), "recording.announce": true,
+		}),
 		view: func(_ *session, o *object, view body) {
 			codes := map[string]any{}
 			for _, c := range convert[[]v1.FeatureCode](view["codes"]) {

@@ -29,6 +29,7 @@ type editSettings struct {
 	Place            store.Place
 	Cluster          backend.Cluster
 	Network          pbx.Network
+	Offices          store.Offices
 	Country          telephone.Country
 	Realm            string
 	OffersSHA256     bool
@@ -52,6 +53,7 @@ func New(s *rest.Server) Drafter {
 	settings := editSettings{
 		Place: s.Place, Country: s.Country, Realm: s.Realm, PhoneServer: s.PhoneServer, Cluster: s.Cluster, Network: s.Store,
 		CustomerSIPUsers: s.CustomerSIPUsers, CheckRecognition: s.CheckRecognition, Now: s.Now, OffersSHA256: s.OffersSHA256,
+		Offices: s.Store,
 	}
 	return Drafter{store: s.Store, settings: settings, control: conferences.NewControl(s), leases: s.Leases, officeState: s.OfficeState,
 		domains: newDomainChecks(s)}

@@ -27,6 +27,7 @@ var Groups = Table{Name: "groups", View: v1.Group{}, Requests: []any{v1.NewGroup
 		Control: Control{Section: "queue", Label: "Most waiting callers"}},
 	{Path: "wrapUpSeconds", Kind: Duration, Flag: "wrap-up", Usage: "for a queue: how long an agent gets no call after one has ended",
 		Control: Control{Section: "queue", Label: "Wrap-up time in seconds", Hint: "An agent’s pause after each call."}},
+	{Path: "recordCalls", Kind: Bool, Flag: "record-calls", Usage: "for a queue: record its calls, if the customer may record"},
 	{Path: "announcePosition", Kind: Bool, Flag: "announce-position", Usage: "for a queue: callers hear their position",
 		Control: Control{Section: "queue", Label: "Tell callers their position"}},
 	{Path: "callback", Kind: Bool,

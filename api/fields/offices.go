@@ -15,6 +15,12 @@ var Offices = Table{Name: "office", View: v1.Office{}, Requests: []any{v1.Office
 		Control: Control{Section: "settings", Label: "Ring time in seconds", Hint: "Then a call is forwarded, or goes to voice mail."}},
 	{Path: "parkSeconds", Kind: Duration, Flag: "park-time", Usage: "how long a call stays parked before it rings back; 0: 2m",
 		Control: Control{Section: "settings", Label: "Park time in seconds", Hint: "Then a parked call rings back."}},
+	{Path: "recording.allowed", Kind: Bool,
+		Flag: "allow-recording", Usage: "for operators: let the customer's users and queues record calls; =false stops it"},
+	{Path: "recording.announce", Kind: Bool, Default: true,
+		Flag: "record-announce", Usage: "tell both parties that a call is recorded; =false is illegal in many countries"},
+	{Path: "recording.retentionDays", Kind: Int,
+		Flag: "record-retention", Usage: "`DAYS` for which later call recordings are kept; 0: the node's default"},
 	{Path: "codes", Kind: Map, Flag: "code"},
 	{Path: "speedDials", Kind: Map, Flag: "speed-dial"},
 

@@ -32,6 +32,8 @@ var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserReq
 		Flag: "voice-mail", Usage: "whether unanswered calls go to the mailbox: on, off, or default for the customer's"},
 	{Path: "email", Kind: Text, Column: "e-mail", Flag: "email", Usage: "e-mail `ADDRESS` of the person who uses the phone",
 		Control: Control{Label: "E-mail address", Hint: "Gets the voice messages, if it is that of one of the customer’s people."}},
+	{Path: "recordCalls", Kind: Enum,
+		Flag: "record-calls", Usage: "which calls are recorded, if the customer may record: on-demand (by the user's button), always or off"},
 	{Path: "pbx", Kind: Bool, Flag: "pbx", Usage: "make it the trunk of a PBX, which gets the dialled number and presents its own numbers",
 		Control: Control{Section: "pbx", Label: "This user is a PBX",
 			Hint: "It gets the dialled number, and may present any number that leads to it."}},

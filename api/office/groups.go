@@ -37,12 +37,14 @@ type callGroups struct {
 	realm   string
 	country telephone.Country
 	now     func() time.Time
+
+	recording RecordingGate
 }
 
 func registerCallGroups(s *rest.Server) {
 	h := callGroups{
 		store: s.Store, inviter: s.Inviter, groups: s.Groups, state: s.OfficeState,
-		realm: s.Realm, country: s.Country, now: s.Now,
+		realm: s.Realm, country: s.Country, now: s.Now, recording: RecordingGate{s.Cluster, s.Store},
 	}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/groups", ID: "list-groups", Tag: "Office",
@@ -89,6 +91,7 @@ func GroupView(g store.Group) v1.Group {
 		ID: string(g.ID), CustomerID: string(g.CustomerID), AccountID: string(g.AccountID), Name: g.Name, Extension: g.Extension,
 		Kind: string(g.Kind), Strategy: string(g.Strategy), Members: append([]string{}, g.Members...), Fallback: g.Fallback,
 		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
+		RecordCalls:      g.RecordCalls,
 		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback, Hours: hoursView(g.Hours), Menu: menuView(g.Menu),
 	}
 	if g.Kind == store.GroupQueue {
@@ -180,6 +183,11 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 	if err != nil {
 		return nil, err
 	}
+	if g.RecordCalls && !old.RecordCalls {
+		if err := h.recording.Check(ctx, g.CustomerID); err != nil {
+			return nil, err
+		}
+	}
 	var members []store.SIPUser
 	if b.Members != nil {
 		if members, err = h.setMembers(ctx, &g, *b.Members); err != nil {
@@ -219,6 +227,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	if b.Kind != nil {
 		g.Kind = store.GroupKind(*b.Kind)
 		if g.Kind == store.GroupRing {
+			g.RecordCalls = false
 			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback = 0, 0, 0, false, false
 		}
 	}
@@ -229,6 +238,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	fields.ApplySeconds(&g.MaxWait, b.MaxWaitSeconds)
 	fields.ApplySeconds(&g.WrapUp, b.WrapUpSeconds)
 	fields.Apply(&g.Fallback, b.Fallback)
+	fields.Apply(&g.RecordCalls, b.RecordCalls)
 	fields.Apply(&g.MaxWaiting, b.MaxWaiting)
 	fields.Apply(&g.AnnouncePosition, b.AnnouncePosition)
 	fields.Apply(&g.Callback, b.Callback)

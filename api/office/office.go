@@ -24,12 +24,13 @@ import (
 // offices has the handlers of a customer's office settings.
 type offices struct {
 	emergency emergencySettings
+	recording RecordingGate
 	store     store.Offices
 	country   telephone.Country
 }
 
 func registerOffices(s *rest.Server) {
-	h := offices{store: s.Store, country: s.Country}
+	h := offices{store: s.Store, country: s.Country, recording: RecordingGate{s.Cluster, s.Store}}
 	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
 	customer := lookup.Finder(s.Store, lookup.Customer)
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/customers/{customer}/office", ID: "get-office", Tag: "Office",
@@ -57,7 +58,7 @@ func officeView(customerName string, o store.Office) v1.Office {
 		CustomerID: string(o.CustomerID), CustomerName: customerName, VoiceMail: o.VoiceMail, SpeedDials: map[string]string{},
 		RingSeconds: int(cmp.Or(o.RingTime, store.DefaultRingTime).Seconds()),
 		ParkSeconds: int(cmp.Or(o.ParkTime, store.DefaultParkTime).Seconds()),
-		Intercom:    o.Intercom,
+		Intercom:    o.Intercom, Recording: recordingView(o.Recording),
 	}
 	v.Emergency = emergencyView(o.Emergency)
 	maps.Copy(v.SpeedDials, o.SpeedDials)
@@ -109,7 +110,7 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 		fields.ApplySeconds(&o.RingTime, b.RingSeconds)
 		fields.ApplySeconds(&o.ParkTime, b.ParkSeconds)
 		setSpeedDials(o, b.SpeedDials)
-		return cmp.Or(setEmergency(&o.Emergency), h.setCodes(o, b.Codes))
+		return cmp.Or(setEmergency(&o.Emergency), h.setCodes(o, b.Codes), h.recording.apply(ctx, &o.Recording, b.Recording))
 	})
 	if err != nil {
 		return nil, err

@@ -62,6 +62,7 @@ func registerRecordings(s *rest.Server) {
 		h.stopRecording)
 	registerRecordedVideos(s)
 	registerFilms(s)
+	registerUserRecordings(s)
 	registerRecordingLinks(s)
 }
 
@@ -73,9 +74,17 @@ type InRecording struct {
 func (in InRecording) ID() store.RecordingID { return store.RecordingID(in.Recording) }
 
 func View(r store.Recording) v1.Recording {
-	return v1.Recording{ID: string(r.ID), CustomerID: string(r.CustomerID), RoomID: string(r.RoomID), RoomName: r.RoomName,
+	return v1.Recording{ID: string(r.ID), CustomerID: string(r.CustomerID), RoomID: string(r.RoomID), RoomName: r.RoomName, CallID: string(r.Call),
 		ConferenceID: string(r.ConferenceID), Format: string(r.Format), Tracks: r.Tracks, Announced: r.Announced, RetentionDays: r.Retention,
 		StartedAt: r.StartedAt, StartedBy: r.StartedBy, StoppedAt: r.StoppedAt, StoppedBy: r.StoppedBy, Reason: string(r.Reason)}
+}
+
+func detailView(r store.Recording, segments []store.RecordingSegment) v1.RecordingDetail {
+	view := v1.RecordingDetail{Recording: View(r), Segments: make([]v1.RecordingSegment, len(segments))}
+	for i, g := range segments {
+		view.Segments[i] = segmentView(g)
+	}
+	return view
 }
 
 func segmentView(s store.RecordingSegment) v1.RecordingSegment {
@@ -92,10 +101,11 @@ func (h recordingResource) listRecordings(ctx context.Context, scope store.Scope
 	rest.Tenant
 	rest.Recent
 	rest.SearchPaging
+	OfCalls
 	Room       string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
 	Conference string `query:"conference" maxLength:"64" doc:"Only those of this conference: its id"`
 }) (*rest.Reply[v1.Page[v1.Recording]], error) {
-	f := store.RecordingFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference)}
+	f := store.RecordingFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference), Calls: in.roots()}
 	page := in.Page()
 	page.Newest = in.Newest
 	rows, err := h.store.ListRecordings(ctx, scope, f, page)
@@ -110,10 +120,7 @@ func (h recordingResource) getRecording(ctx context.Context, in *InRecording) (*
 	if err != nil {
 		return nil, err
 	}
-	view := v1.RecordingDetail{Recording: View(r), Segments: make([]v1.RecordingSegment, len(segments))}
-	for i, g := range segments {
-		view.Segments[i] = segmentView(g)
-	}
+	view := detailView(r, segments)
 	h.locateCopies(ctx, r.ID, view.Segments)
 	return &rest.Reply[v1.RecordingDetail]{Body: view}, nil
 }
@@ -158,13 +165,19 @@ func (h recordingResource) findSegment(ctx context.Context, in InSegment) (store
 	if err != nil {
 		return r, store.RecordingSegment{}, err
 	}
+	g, err := in.pick(ctx, r, segments)
+	return r, g, err
+}
+
+// pick returns the segment, and makes its recording the object of the audit entry.
+func (in InSegment) pick(ctx context.Context, r store.Recording, segments []store.RecordingSegment) (store.RecordingSegment, error) {
 	rest.SetAuditObject(ctx, store.Object{Kind: "recording", ID: string(r.ID), Name: r.RoomName}, r.CustomerID)
 	for _, g := range segments {
 		if string(g.ID) == in.Segment {
-			return r, g, nil
+			return g, nil
 		}
 	}
-	return r, store.RecordingSegment{}, fmt.Errorf("segment %s of the recording: %w", in.Segment, store.ErrNotFound)
+	return store.RecordingSegment{}, fmt.Errorf("segment %s of the recording: %w", in.Segment, store.ErrNotFound)
 }
 
 func (h recordingResource) downloadRecording(ctx context.Context, in *struct {

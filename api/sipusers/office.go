@@ -21,6 +21,9 @@ func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPU
 	if err := setPBX(ctx, d, &u.PBX, b.PBXEdit); err != nil {
 		return err
 	}
+	if err := setRecordCalls(ctx, d, u, b.RecordCalls); err != nil {
+		return err
+	}
 	if b.Extension != nil {
 		u.Extension = strings.TrimSpace(*b.Extension)
 	}
@@ -53,6 +56,23 @@ func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPU
 		return nil
 	}
 	return checkExtension(ctx, d, *u)
+}
+
+func setRecordCalls(ctx context.Context, d *drafts.Draft, u *store.SIPUser, mode *string) error {
+	if mode == nil || store.RecordCalls(*mode) == u.RecordCalls {
+		return nil
+	}
+	switch u.RecordCalls = store.RecordCalls(*mode); u.RecordCalls {
+	case "on-demand":
+		u.RecordCalls = store.RecordCallsOnDemand
+	case store.RecordCallsAlways:
+		account, err := d.Account(ctx, store.Scope{}, u.AccountID)
+		if err != nil {
+			return err
+		}
+		return office.RecordingGate{Cluster: d.Cluster, Offices: d.Offices}.Check(ctx, account.CustomerID)
+	}
+	return nil
 }
 
 // checkExtension refuses an extension that would hide an emergency number, or that a colleague's user name would hide.

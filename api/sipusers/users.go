@@ -66,7 +66,7 @@ func registerUsers(s *rest.Server) {
 
 func View(u store.SIPUser) v1.SIPUser {
 	return v1.SIPUser{Username: u.Username, Realm: u.Realm, AccountID: string(u.AccountID),
-		CallsOut: u.CallsOut, Name: u.Name, Number: u.Number,
+		CallsOut: u.CallsOut, Name: u.Name, Number: u.Number, RecordCalls: string(u.RecordCalls),
 		Extension: u.Extension, PickupGroup: u.PickupGroup, VoiceMail: string(u.VoiceMail), Email: u.Email, PBX: PBXView(u.PBX)}
 }
 

@@ -107,6 +107,7 @@ type SIPUser struct {
 	Number      string          `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's" example:"4989123452"`
 	Extension   string          `json:"extension,omitempty" doc:"The digits that its colleagues dial" example:"101"`
 	PickupGroup string          `json:"pickupGroup,omitempty" doc:"Users with the same value pick up one another's calls by the group code"`
+	RecordCalls string          `json:"recordCalls,omitempty" enum:"always,off" doc:"Absent: on demand, if the customer may record calls"`
 	VoiceMail   string          `json:"voiceMail,omitempty" enum:"on,off" doc:"Unanswered calls go to its mailbox. Absent: as the customer's"`
 	Email       string          `json:"email,omitempty" doc:"Address of the person who uses the phone"`
 	Forwarding  *CallForwarding `json:"forwarding,omitempty" doc:"In lists and in GET. Absent if nothing is set"`

@@ -21,6 +21,7 @@ type Group struct {
 	WrapUpSeconds  int       `json:"wrapUpSeconds,omitempty" doc:"Of a queue: how long an agent gets no call after one has ended"`
 	CreatedAt      time.Time `json:"createdAt"`
 
+	RecordCalls      bool `json:"recordCalls,omitempty" doc:"Of a queue: its calls are recorded, if the customer may record calls"`
 	AnnouncePosition bool `json:"announcePosition,omitempty" doc:"Of a queue: callers hear their position"`
 	Callback         bool `json:"callback,omitempty" doc:"Of a queue: a caller may press 1 to keep its place and be called back"`
 
@@ -41,6 +42,7 @@ type GroupSettings struct {
 	MaxWaiting     *int      `json:"maxWaiting,omitempty" minimum:"0" maximum:"1000" doc:"Only for a queue. 0: the default, 100"`
 	WrapUpSeconds  *int      `json:"wrapUpSeconds,omitempty" minimum:"0" maximum:"600" doc:"Only for a queue"`
 
+	RecordCalls      *bool `json:"recordCalls,omitempty" doc:"Only for a queue. Default: false"`
 	AnnouncePosition *bool `json:"announcePosition,omitempty" doc:"Only for a queue. Default: false"`
 	Callback         *bool `json:"callback,omitempty" doc:"Only for a queue. The group's account pays for the calls back. Default: false"`
 

@@ -11,6 +11,10 @@ type CallLine struct {
 	Answerable  bool   `json:"answerable,omitempty" doc:"The phone rings, and has said that it can be answered remotely"`
 
 	HairpinCallID string `json:"hairpinCallId,omitempty" doc:"The other end of a call inside the node, as to a group or a mailbox"`
+
+	Recording         bool `json:"recording,omitempty" doc:"The phone's conversation is being recorded. Only if the customer may record calls"`
+	CanStartRecording bool `json:"canStartRecording,omitempty" doc:"record-phone would start a recording"`
+	CanStopRecording  bool `json:"canStopRecording,omitempty" doc:"record-phone would stop the recording"`
 }
 
 // Parking asks to park a call.

@@ -11,6 +11,7 @@ type Office struct {
 	Codes        []FeatureCode     `json:"codes" doc:"All features, including those that are turned off"`
 	SpeedDials   map[string]string `json:"speedDials" doc:"The destinations that all users share, by their digits"`
 	Intercom     bool              `json:"intercom" doc:"Users may ask a colleague's phone to answer by itself"`
+	Recording    CallRecording     `json:"recording" required:"false"`
 
 	Warnings []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
@@ -40,12 +41,15 @@ type OfficeEdit struct {
 	Codes       map[string]string `json:"codes,omitempty" maxProperties:"100" doc:"By feature: a code, off, or default"`
 	SpeedDials  map[string]string `json:"speedDials,omitempty" maxProperties:"2000" doc:"Destinations by their digits; empty removes one"`
 	Intercom    *bool             `json:"intercom,omitempty" doc:"Users may ask a colleague's phone to answer by itself"`
+
+	Recording *CallRecordingEdit `json:"recording,omitempty"`
 }
 
 // SIPUserOffice changes a user's settings of the phone system. Fields that are absent keep their values.
 type SIPUserOffice struct {
 	Extension   *string `json:"extension,omitempty" maxLength:"64" doc:"Up to six digits, unique within the customer; empty removes it" example:"101"`
 	PickupGroup *string `json:"pickupGroup,omitempty" maxLength:"64" doc:"Users with the same value pick up one another's calls by the group code"`
+	RecordCalls *string `json:"recordCalls,omitempty" enum:",on-demand,always,off" doc:"on-demand or empty: by the user's Record button"`
 	VoiceMail   *string `json:"voiceMail,omitempty" enum:",default,on,off" doc:"Unanswered calls go to the mailbox. default or empty: as the customer's"`
 	Email       *string `json:"email,omitempty" maxLength:"320" doc:"Address of the person who uses the phone; empty removes it"`
 	PBXEdit

@@ -2,13 +2,14 @@ package v1
 
 import "time"
 
-// Recording is a recording of a conference.
+// Recording is a recording of a conference or a phone call.
 type Recording struct {
 	ID            string    `json:"id"`
 	CustomerID    string    `json:"customerId"`
 	RoomID        string    `json:"roomId"`
 	RoomName      string    `json:"roomName" doc:"The room's name at that time"`
 	ConferenceID  string    `json:"conferenceId" doc:"The conference in which it began; it may continue in others"`
+	CallID        string    `json:"callId,omitempty" doc:"The first leg of the recorded phone call. Absent for a room"`
 	Format        string    `json:"format" enum:"wav,ogg"`
 	Tracks        bool      `json:"tracks" doc:"Each participant also has a separate track"`
 	Announced     bool      `json:"announced" doc:"Participants heard an announcement"`
@@ -84,4 +85,18 @@ type RecordingStorage struct {
 	LastError            string  `json:"lastError,omitempty" doc:"Error of the last failed copy or upload, while segments are waiting"`
 	Undeleted            int     `json:"undeleted,omitempty" doc:"Removed recordings that the bucket refuses to delete"`
 	DeletionError        string  `json:"deletionError,omitempty" doc:"Error of the last such refusal"`
+}
+
+// CallRecording is a customer's settings for the recording of phone calls.
+type CallRecording struct {
+	Allowed       bool `json:"allowed" doc:"The operator lets the customer's users and queues record calls"`
+	Announce      bool `json:"announce" doc:"Both parties hear an announcement"`
+	RetentionDays int  `json:"retentionDays" doc:"Days that a recording is kept after its end; 0 is the node's default"`
+}
+
+// CallRecordingEdit changes what is given and leaves the rest.
+type CallRecordingEdit struct {
+	Allowed       *bool `json:"allowed,omitempty" doc:"Only an operator may change it. Default: false"`
+	Announce      *bool `json:"announce,omitempty" doc:"Both parties hear an announcement. Default: true"`
+	RetentionDays *int  `json:"retentionDays,omitempty" minimum:"0" maximum:"36525" doc:"For later recordings. 0: the node's default"`
 }

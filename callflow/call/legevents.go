@@ -221,3 +221,16 @@ func (c legEvents) Broken() {
 		_ = c.Contain(c.disconnect)
 	}
 }
+
+// recordKeyPart is a part that takes the endpoint's Record key, outside the call's turn.
+type recordKeyPart interface {
+	Part
+	signaling.RecordKeyHandler
+}
+
+func (c legEvents) RecordKey(on bool) (status int) {
+	if p, found := Find[recordKeyPart](c.Call); found {
+		return p.RecordKey(on)
+	}
+	return 403
+}

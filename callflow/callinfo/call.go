@@ -115,7 +115,8 @@ type Line struct {
 	// Received is set if the phone has answered somebody else's call.
 	Received bool `json:"Received,omitempty"`
 	// Answerable is set while a phone rings that can be answered remotely.
-	Answerable bool `json:"Answerable,omitempty"`
+	Answerable bool      `json:"Answerable,omitempty"`
+	Recording  Recording `json:"Recording,omitzero"`
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
 	Bridge  store.RoomID `json:"Bridge,omitempty"`
 	Hairpin store.CallID `json:"Hairpin,omitempty"`
@@ -133,4 +134,11 @@ func BridgeOf(c Call) store.RoomID {
 		return c.Room
 	}
 	return c.Bridge
+}
+
+// Recording is the state of a phone's Record button. Its JSON also goes to the softphone.
+type Recording struct {
+	On       bool `json:"recording"`
+	CanStart bool `json:"canStart"`
+	CanStop  bool `json:"canStop"`
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/offeranswer"
+	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
 // negotiation is the state of offer and answer. The dialog and the application both negotiate.
@@ -287,6 +288,14 @@ func (n *negotiation) current() (offeranswer.Local, []codec.Format) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.local, n.offered()
+}
+
+// RecordKey passes a phone's Record key to the application, outside its turn.
+func (l *Leg) RecordKey(on bool) (status int) {
+	if app, takes := l.app.(signaling.RecordKeyHandler); takes {
+		return app.RecordKey(on)
+	}
+	return 403
 }
 
 // Info handles a SIP INFO with a digit, a browser's request or a key frame request.

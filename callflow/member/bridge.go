@@ -17,6 +17,16 @@ type Bridge interface {
 	Codecs() string
 }
 
+// RecordRequester is the part that says whether a call's bridge is to be recorded.
+type RecordRequester interface {
+	call.Part
+	// RecordRequest returns the request for a message to the bridge.
+	RecordRequest() roster.RecordRequest
+}
+
+// RecordRequestChanged tells the bridge the result of RecordRequester.RecordRequest.
+func (i *Identity) RecordRequestChanged() { i.announce() }
+
 // Codecs is Bridge.Codecs, or "" outside a bridge.
 func (i *Identity) Codecs() string {
 	if b, has := call.Find[Bridge](i.member.call); has {

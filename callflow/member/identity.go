@@ -83,6 +83,9 @@ func (i *Identity) leg() roster.Leg {
 		leg.Audio, leg.Events = session.RelayFormat(i.member.call.Leg.Media().Agreed()), i.audio.events
 	}
 	leg.Media = i.reportMedia()
+	if r, has := call.Find[RecordRequester](i.member.call); has {
+		leg.Record = r.RecordRequest()
+	}
 	return leg
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // checkCall has the rules for acting on a call.
@@ -15,7 +16,7 @@ func (r Request) checkCall() error {
 // those that it makes to the users of other accounts.
 func (r Request) checkAccount() error {
 	a, c := r.Actor, r.Call
-	usesPhone := c.Phone != "" && (r.Action == PassOn || c.RingsPhone && (r.Action == Answer || r.Action == Deflect))
+	usesPhone := c.Phone != "" && (r.Action == PassOn || r.Action == PressRecord || c.RingsPhone && (r.Action == Answer || r.Action == Deflect))
 	switch {
 	case a.Role == AccountToken && usesPhone:
 		if c.PhoneAccount != a.Account {
@@ -51,6 +52,21 @@ func (a Action) suitsIntercom() bool {
 func (r Request) checkPrivacy() error {
 	if moved := r.Call.Moved; moved.Private && !r.Actor.Is(moved.With) && !r.Actor.configures() {
 		return ErrPrivate
+	}
+	return nil
+}
+
+// checkRecording lets a user or a receptionist record only at its own phone.
+func (r Request) checkRecording() error {
+	switch a, c := r.Actor, r.Call; {
+	case r.Action == PressRecord && !a.configures() && !a.Is(c.Phone):
+		return ErrNotOwnPhone
+	case r.Action == PressRecord && c.Phone == "":
+		return ErrNoUsersCall
+	case !c.RecordingAllowed:
+		return ErrRecordingNotAllowed
+	case r.Action == PressRecord && c.PhoneRecords == store.RecordCallsOff:
+		return ErrUserMayNotRecord
 	}
 	return nil
 }

@@ -8,16 +8,17 @@ import (
 // controlActions are those of a program that controls an account's calls.
 var controlActions = []Action{
 	Dial, Refer, Place, AddParty, Answer, End, Hold, Play, Deflect, Transfer, PassOn, Redirect, Join, Listen, Record, Script,
+	PressRecord, AutoRecord,
 }
 
 // actionsOf has the actions that each role may ask for at all. A role or an action that is missing here is refused.
 var actionsOf = map[Role][]Action{
 	Outsider:      {Dial},
 	Endpoint:      {Dial, PassOn},
-	User:          {Dial, PassOn, PickUp, Watch},
+	User:          {Dial, PassOn, PickUp, Watch, PressRecord},
 	Moderator:     {Dial},
 	Member:        {Dial},
-	Receptionist:  {Dial, Place, AddParty, Answer, End, Hold, Deflect, Transfer, PassOn, Redirect},
+	Receptionist:  {Dial, Place, AddParty, Answer, End, Hold, Deflect, Transfer, PassOn, Redirect, PressRecord},
 	Configuration: controlActions,
 	AccountToken:  controlActions,
 	Manager:       controlActions,
@@ -43,6 +44,8 @@ func Decide(r Request) (Grant, error) {
 		grant.Payer, err = r.Payer, r.checkCall()
 	case PassOn:
 		grant.Payer, err = r.payer(), r.checkCall()
+	case PressRecord, AutoRecord:
+		err = cmp.Or(r.checkCall(), r.checkRecording())
 	default:
 		err = r.checkCall()
 	}

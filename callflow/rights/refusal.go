@@ -38,6 +38,13 @@ const (
 	ErrNoTransferor Refusal = "only the customer's SIP users, with their current password, and the account's own phones may transfer"
 )
 
+// Refusals to record a phone call.
+const (
+	ErrRecordingNotAllowed Refusal = "call recording is not allowed for this customer; ask the operator to allow it"
+	ErrUserMayNotRecord    Refusal = "the SIP user may not record calls; ask your administrator"
+	ErrNoUsersCall         Refusal = "no SIP user's phone has this call; name the call of the phone that is to record"
+)
+
 // Refusals that follow from the marks of a call, whoever asks.
 const (
 	ErrEmergencyCall  Refusal = "it is an emergency call, which only the operator can end"

@@ -47,6 +47,12 @@ const (
 	Script   Action = "run an application"
 )
 
+// The actions that record a phone call, which the operator must have allowed for the customer. Record, of programs, does not need that.
+const (
+	PressRecord Action = "start or stop a phone's recording"
+	AutoRecord  Action = "record the calls of a user or a queue"
+)
+
 // Setting is the kind of conference that a call is for.
 type Setting uint8
 
@@ -72,6 +78,10 @@ type Call struct {
 	RingsPhone bool
 	// Moved is the party that a PickUp, a Deflect, a Transfer or a Redirect would connect to somebody else.
 	Moved Party
+
+	// RecordingAllowed is the operator's permission for the customer. PhoneRecords is the setting of Phone.
+	RecordingAllowed bool
+	PhoneRecords     store.RecordCalls
 
 	Emergency bool
 	// Intercom is set for both parties of a call that a phone has answered by itself. HearsIntercom is set only for its caller.

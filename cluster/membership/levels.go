@@ -37,6 +37,9 @@ const PBXTrunks Feature = "PBX trunks"
 // Devices have credentials of their own. An older node counts those as wrong passwords, and locks their network out.
 const Devices Feature = "devices"
 
+// CallRecording records the calls of users and queues. An older node records none of them, and drops the settings when it edits them.
+const CallRecording Feature = "call recording"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -49,6 +52,7 @@ var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
 	SIPDomains:        14,
+	CallRecording:     14,
 	PBXTrunks:         14,
 	Devices:           14,
 	Protection:        14,

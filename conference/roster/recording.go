@@ -17,6 +17,7 @@ type Recording struct {
 	Since      int64                 `json:"since"`            // µs since 1970
 	By         string                `json:"by,omitempty"`     // who started it
 	Name       string                `json:"name,omitempty"`   // empty: that of the room
+	Call       RecordedCall          `json:"call,omitzero"`
 }
 
 // On reports whether a recording is active.

@@ -17,6 +17,8 @@ type Spec struct {
 	Opener store.CallID `json:"Opener,omitzero"`
 	// CallbackOf is the call that has asked a queue for the callback that this room makes.
 	CallbackOf store.CallID `json:"CallbackOf,omitzero"`
+	// RecordedQueue is set for the call to an agent of a queue that records its calls.
+	RecordedQueue bool `json:"RecordedQueue,omitzero"`
 	// Root is that of the call for which a bridge or an ad-hoc conference was made. The calls into it inherit that.
 	Root store.Root `json:"Root,omitzero"`
 	// FirstParty is the leg for which a bridge was made. Its trace says why no second party was called.

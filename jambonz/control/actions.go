@@ -6,7 +6,7 @@ import "github.com/conclave-voice/conclave/callflow/rights"
 var actions = map[Verb]rights.Action{
 	Answer: rights.Answer, End: rights.End, Deflect: rights.Deflect, Park: rights.Transfer, Refer: rights.PassOn, Record: rights.Record,
 
-	Mute: rights.Hold, Hold: rights.Hold,
+	Mute: rights.Hold, Hold: rights.Hold, RecordPhone: rights.PressRecord,
 
 	Whisper: rights.Play, Keys: rights.Play, Tag: rights.Play,
 

@@ -36,6 +36,10 @@ const (
 	Mute     Verb = "mute"     // On
 	Hold     Verb = "hold"     // On; Hook: for verbs in place of the music
 	Record   Verb = "record"   // On
+
+	// RecordPhone presses the Record button of the call's phone: On.
+	RecordPhone Verb = "record-phone"
+
 	Keys     Verb = "keys"     // Text
 	Tag      Verb = "tag"      // Data
 	Member   Verb = "member"   // Text: its tag in its conference

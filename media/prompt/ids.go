@@ -74,6 +74,7 @@ const (
 	RecordingStarted ID = "recording-started" // This conference is now being recorded.
 	RecordingStopped ID = "recording-stopped" // Recording has stopped.
 	IsRecorded       ID = "is-recorded"       // This conference is being recorded.
+	CallRecorded     ID = "call-recorded"     // This call is being recorded.
 )
 
 // Captions.

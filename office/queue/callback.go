@@ -121,7 +121,7 @@ func (cb *callback) invite(queue store.Group, agents []store.SIPUser, over *call
 	ctx, cancel := a.node.StoreContext(context.Background())
 	defer cancel()
 	bridge := a.newBridge(queue)
-	bridge.CallbackOf = cb.Origin
+	bridge.CallbackOf, bridge.RecordedQueue = cb.Origin, queue.RecordCalls
 	target, err := queueing.CallbackTarget(ctx, a.node, a.dialer, bridge, cb.Number)
 	if err != nil {
 		return err

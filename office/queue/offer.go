@@ -55,6 +55,7 @@ func (w *waiting) offerTo(p *proposal) {
 		return // the dispatcher proposes again
 	}
 	in.Caller, in.Room.AccountID = member.Of(c).Identity.Own(), p.queue.AccountID
+	in.Room.RecordedQueue = p.queue.RecordCalls
 	in.OnOutcome = func(store.Ending) { c.Do(func() { w.offerEnded(o) }) }
 	in.OfferTo(o.agents)
 	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return w.answered(o, in.Room.ID) }) == nil })

@@ -40,6 +40,11 @@ type DialogHandler interface {
 	Ended(End)
 }
 
+// RecordKeyHandler is a DialogHandler that takes a phone's Record key: an INFO with the header "Record: on" or "Record: off".
+type RecordKeyHandler interface {
+	RecordKey(on bool) (status int)
+}
+
 // DialogState is a dialog as data (RFC 3261 section 12), so that another node can continue it.
 type DialogState struct {
 	CallID          string `json:"CallID"`

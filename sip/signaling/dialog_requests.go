@@ -3,6 +3,7 @@ package signaling
 import (
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -152,11 +153,16 @@ func (uas *dialogServer) dispatch(ev event) {
 
 func (uas *dialogServer) info(t *serverTx) (status int) {
 	d := uas.dialog
+	status = 500
+	defer d.endpoint.tasks.recovered("dialog handler")
+	if h, takes := d.handler.(RecordKeyHandler); takes {
+		if key := strings.ToLower(t.get("record")); key == "on" || key == "off" {
+			return h.RecordKey(key == "on")
+		}
+	}
 	if len(t.body) == 0 {
 		return 200 // RFC 2976: a sign of life
 	}
-	status = 500
-	defer d.endpoint.tasks.recovered("dialog handler")
 	return d.handler.Info(t.get("content-type"), t.body)
 }
 

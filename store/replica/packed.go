@@ -12,11 +12,11 @@ import (
 type packedUsers string
 
 // packedFields lists the strings of a user in their order.
-func packedFields(u *store.SIPUser, customer *store.CustomerID, callsOut, pbx *string) [17]*string {
+func packedFields(u *store.SIPUser, customer *store.CustomerID, callsOut, pbx *string) [18]*string {
 	return [...]*string{
 		&u.Username, &u.Realm, (*string)(&u.AccountID), &u.HA1MD5, &u.HA1SHA256, callsOut, &u.Name, &u.Number, (*string)(&u.ID),
 		&u.Extension, (*string)(&u.ExtensionOwner), &u.PickupGroup, (*string)(&u.VoiceMail), &u.Email, (*string)(customer), pbx,
-		(*string)(&u.Devices),
+		(*string)(&u.Devices), (*string)(&u.RecordCalls),
 	}
 }
 

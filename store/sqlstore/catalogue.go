@@ -267,6 +267,7 @@ func userFields(u *store.SIPUser) fields {
 		{"pbx_channels", &u.PBX.Channels},
 		{"pbx_fallback", &u.PBX.Fallback},
 		{"devices", &u.Devices},
+		{"record_calls", &u.RecordCalls},
 	}
 }
 

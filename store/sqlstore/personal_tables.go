@@ -109,8 +109,11 @@ var recordTables = []personalTable{
 			"SELECT t.id, e.participant_id, e.at, e.detail, " + stayParty + ", " + attendee +
 				"JOIN conference_event e ON e.conference_id = g.conference_id AND e.kind IN ('joined', 'returned') " +
 				"LEFT JOIN participant p ON p.id = e.participant_id" + callOfStay + whileRecorded + "e.at)",
+			// A user behind a hairpin is in another conference.
+			"SELECT t.id, '', t.started_at, '', '', t.first_user, '' FROM recording t WHERE t.id IN (%s) AND t.first_user <> ''",
+			"SELECT t.id, '', t.started_at, '', '', t.second_user, '' FROM recording t WHERE t.id IN (%s) AND t.second_user <> ''",
 		},
-		erased: erasedColumns{texts: "room_name, started_by, stopped_by, removed_by"},
+		erased: erasedColumns{texts: "room_name, started_by, stopped_by, removed_by", own: "first_user, second_user"},
 		remove: eraseRecording, load: onlyOwn(loadRecordings)},
 	{kind: "transcript-lines", name: "transcript_line", key: "transcript_id, id", order: "f.id, t.id",
 		joins:    "JOIN transcript f ON f.id = t.transcript_id LEFT JOIN participant p ON p.id = t.participant_id" + callOfStay,
@@ -240,7 +243,8 @@ func scrubRevision(s personal.Subject, _ personalRow, column, value string) stri
 }
 
 func eraseRecording(p *pipeline, key []any, now time.Time) {
-	p.exec("UPDATE recording SET removed_at = $1, room_name = '', started_by = '', stopped_by = '' WHERE id = $2", micros(now), key[0])
+	p.exec(`UPDATE recording SET removed_at = $1, room_name = '', started_by = '', stopped_by = '', first_user = '', second_user = ''
+		WHERE id = $2`, micros(now), key[0])
 	p.exec(insertTombstones+" AND id = $1"+unlessTombstoned, key[0])
 }
 

@@ -18,7 +18,7 @@ var unerasedColumns = map[string]string{
 	"conference_event":  "kind",
 	"participant":       stayTerms + " role leg carriage",
 	"xdr":               stayTerms + " quality corrected_cause carrier cost_currency",
-	"recording":         "format reason",
+	"recording":         "format reason root_id",
 	"recording_segment": "recording_id path tracks reason detail",
 	"recording_link":    "recording_id hash",
 	"transcript":        "language",
@@ -37,7 +37,7 @@ var unerasedColumns = map[string]string{
 	// Configuration that goes with its row.
 	"customer": "blocked_by sip_domain",
 	"account":  "blocked_by",
-	"sip_user": "realm ha1_md5 ha1_sha256 extension extension_owner pickup_group voice_mail " +
+	"sip_user": "realm ha1_md5 ha1_sha256 extension extension_owner pickup_group voice_mail record_calls " +
 		"pbx_host pbx_transport pbx_second_host pbx_second_transport",
 	"person":                  "role password link authenticator recovery_codes issuer employee_role user_key",
 	"api_token":               "hash role person_id customers ceiling employee_role user_key",

@@ -10,11 +10,12 @@ import (
 )
 
 const recordingColumns = `id, customer_id, room_id, conference_id, room_name, format, tracks, announced, retention,
-	started_at, started_by, stopped_at, stopped_by, reason, removed_at, removed_by`
+	started_at, started_by, stopped_at, stopped_by, reason, removed_at, removed_by, root_id, first_user, second_user`
 
 func scanRecording(r scanner) (m store.Recording, err error) {
 	err = r.Scan(&m.ID, &m.CustomerID, &m.RoomID, &m.ConferenceID, &m.RoomName, &m.Format, &m.Tracks, &m.Announced, &m.Retention,
-		instant{&m.StartedAt}, &m.StartedBy, instant{&m.StoppedAt}, &m.StoppedBy, &m.Reason, instant{&m.RemovedAt}, &m.RemovedBy)
+		instant{&m.StartedAt}, &m.StartedBy, instant{&m.StoppedAt}, &m.StoppedBy, &m.Reason, instant{&m.RemovedAt}, &m.RemovedBy,
+		&m.Call, &m.Users[0], &m.Users[1])
 	return m, err
 }
 
@@ -28,7 +29,8 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 			SET stopped_at = excluded.stopped_at, stopped_by = excluded.stopped_by, reason = excluded.reason
 			WHERE recording.stopped_at < excluded.stopped_at OR recording.reason = 'node-failure' AND excluded.stopped_at <> 0`, [][]any{{
 			r.ID, r.CustomerID, r.RoomID, r.ConferenceID, r.RoomName, r.Format, flag(r.Tracks), flag(r.Announced), r.Retention,
-			micros(r.StartedAt), r.StartedBy, micros(r.StoppedAt), r.StoppedBy, r.Reason, micros(r.RemovedAt), r.RemovedBy}})
+			micros(r.StartedAt), r.StartedBy, micros(r.StoppedAt), r.StoppedBy, r.Reason, micros(r.RemovedAt), r.RemovedBy,
+			r.Call, r.Users[0], r.Users[1]}})
 	})
 }
 
@@ -54,6 +56,16 @@ func (s *Store) ListRecordings(ctx context.Context, sc store.Scope, f store.Reco
 	named(&w, "room_id", f.RoomID)
 	if f.ConferenceID != "" {
 		w.and("id IN (SELECT recording_id FROM recording_segment WHERE conference_id = ?)", f.ConferenceID)
+	}
+	if len(f.Calls) > 0 {
+		var roots []string
+		for _, id := range f.Calls {
+			roots = append(roots, string(id))
+		}
+		w.is("root_id <> ''").in("root_id", roots)
+	}
+	if f.User != "" {
+		w.and("? IN (first_user, second_user)", f.User)
 	}
 	w.search(p.Search, sc, "recording", inRoomName)
 	return list(ctx, s, "list recordings", scanRecording, recordingColumns, "recording", w, p)

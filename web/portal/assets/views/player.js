@@ -5,6 +5,7 @@ import { h, button, time } from '../dom.js';
 import { save } from '../parts.js';
 import { since, span } from '../words.js';
 import { ask, toast } from '../dialogs.js';
+import { t } from '../i18n.js';
 import { awaitFilm, filmPlayer, getFilm, saveFilm } from './film.js';
 import { share } from './recordinglinks.js';
 import { addPictures, listVideos, titleOf } from './recordedvideo.js';
@@ -12,7 +13,17 @@ import { addPictures, listVideos, titleOf } from './recordedvideo.js';
 const audio = (recording, segment) => path('recordings', recording.id, 'segments', segment.id, 'audio');
 
 /** source is where the browser gets the audio. It sends a cookie by itself, but no token. */
-const source = async url => token.get() ? URL.createObjectURL(await (await request('GET', url)).blob()) : '/api/v1' + url;
+export const source = async url => token.get() ? URL.createObjectURL(await (await request('GET', url)).blob()) : '/api/v1' + url;
+
+/** nameOf is a recording's room, or the parties of its call, which the API joins in English. */
+export function nameOf(r) {
+  const [caller, callee, ...more] = r.callId ? r.roomName.split(' to ') : [];
+  return callee && !more.length ? t('{caller} to {callee}', { caller, callee }) : r.roomName;
+}
+
+/** fileName is that of a segment's download, without an extension. */
+export const fileName = (r, s, segments) =>
+  `${nameOf(r)} ${r.startedAt.slice(0, 16).replace(':', '.')}${segments.length > 1 ? ' ' + s.number : ''}`;
 
 async function play(r, box) {
   const { segments } = await get(path('recordings', r.id));
@@ -30,7 +41,7 @@ async function play(r, box) {
 
 async function download(r) {
   const { segments } = await get(path('recordings', r.id));
-  const name = s => `${r.roomName} ${r.startedAt.slice(0, 16).replace(':', '.')}${segments.length > 1 ? ' ' + s.number : ''}`;
+  const name = s => fileName(r, s, segments);
   for (const s of segments) save(await (await request('GET', audio(r, s))).blob(), `${name(s)}.${r.format}`);
   for (const s of segments) {
     for (const v of await listVideos(r, s)) {
