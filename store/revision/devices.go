@@ -18,8 +18,22 @@ func devicesIn(value any) store.Devices {
 	return store.Devices(text)
 }
 
-// areAll reports whether the change has done nothing else.
-func (r revocations) areAll() bool { return r.apply(r.before) == r.after }
+// revokeDevices returns a copy of a row without the credentials that a change has revoked. The removal of a user revokes all.
+func (l Layout) revokeDevices(c Change, row Row) Row {
+	row = slices.Clone(row)
+	i := slices.Index(l.Columns, devicesColumn)
+	if i < 0 {
+		return row
+	}
+	r := revocations{before: devicesIn(c.Before[i])}
+	if c.After != nil {
+		r.after = devicesIn(c.After[i])
+	}
+	if r.before != r.after {
+		row[i] = string(r.apply(devicesIn(row[i])))
+	}
+	return row
+}
 
 // apply leaves a device alone that has got another credential since.
 func (r revocations) apply(current store.Devices) store.Devices {

@@ -64,15 +64,30 @@ func (l Layout) Merge(c Change, current Row, later Later) (next Row, conflict bo
 	return c.After, false
 }
 
+// HasCredentials reports whether a change of the table can be a revocation.
+func (l Layout) HasCredentials() bool {
+	return l.Revocable || slices.Contains(l.Columns, devicesColumn)
+}
+
+// Revoke returns the row as the revocations alone leave it. They hold even if the rest of their revision cannot be replayed.
+func (l Layout) Revoke(c Change, current Row) Row {
+	switch {
+	case c.Before == nil || current == nil:
+		return current
+	case c.After == nil && l.Revocable:
+		return nil
+	}
+	next, _ := l.update(Change{current, l.revokeDevices(c, current)}, current, Later{}) // it cannot conflict
+	return next
+}
+
 func (l Layout) update(c Change, current Row, later Later) (next Row, conflict bool) {
-	next = slices.Clone(current)
+	// Revocations never conflict, so the rest is merged as if they had been made before.
+	next, c.Before = l.revokeDevices(c, current), l.revokeDevices(c, c.Before)
 	for _, column := range l.Changed(c) {
-		i := slices.Index(l.Columns, column)
-		switch revoked := (revocations{devicesIn(c.Before[i]), devicesIn(c.After[i])}); {
-		case column == devicesColumn && revoked.areAll():
-			next[i] = string(revoked.apply(devicesIn(current[i])))
-		case current[i] == c.After[i] || later.Replayed.has(column):
-		case current[i] != c.Before[i] || later.Made.has(column):
+		switch i := slices.Index(l.Columns, column); {
+		case next[i] == c.After[i] || later.Replayed.has(column):
+		case next[i] != c.Before[i] || later.Made.has(column):
 			return current, true
 		default:
 			next[i] = c.After[i]

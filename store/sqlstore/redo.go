@@ -86,10 +86,24 @@ func (r *redo) claim(ctx context.Context, q tx) (open bool, err error) {
 	return err == nil && r.mark.state == stateRefused, err
 }
 
+// refuse records why a revision was not replayed, and applies only its revocations.
 func (r *redo) refuse(ctx context.Context, q tx, cause error) error {
 	open, err := r.claim(ctx, q)
+	if !open {
+		return err
+	}
+	r.tables = slices.DeleteFunc(r.tables, func(t *redoTable) bool { return !t.HasCredentials() })
+	if _, err := r.read(ctx, q); err != nil {
+		return err
+	}
+	for _, t := range r.tables {
+		t.writes = nil
+		for _, c := range t.changes {
+			t.planRevocations(c)
+		}
+	}
+	writeTables(q, r.tables, r.header.At)
 	switch {
-	case !open:
 	case errors.Is(cause, store.ErrConflict):
 		r.conclude(q.later, stateRefused, "", "something else has its name, number or code now")
 	case errors.Is(cause, store.ErrNotFound):
@@ -97,7 +111,7 @@ func (r *redo) refuse(ctx context.Context, q tx, cause error) error {
 	default:
 		r.conclude(q.later, stateRefused, "", cause.Error())
 	}
-	return err
+	return nil
 }
 
 // conclude writes the outcome, and the audit entries: the change was made, whatever has become of it.
@@ -193,6 +207,7 @@ func (r *redo) merge(later map[string]revision.Later) (fields rowFields, conflic
 		t.writes = nil
 		for _, c := range t.changes {
 			if taken[t.objectOf(c.Row())] {
+				t.planRevocations(c)
 				continue
 			}
 			address := t.addressOf(c.Row())
@@ -205,6 +220,13 @@ func (r *redo) merge(later map[string]revision.Later) (fields rowFields, conflic
 		}
 	}
 	return fields, conflicts
+}
+
+func (t *redoTable) planRevocations(c revision.Change) {
+	current := t.current[t.addressOf(c.Row())]
+	if next := t.Revoke(c, current); !slices.Equal(next, current) {
+		t.writes = append(t.writes, revision.Change{Before: current, After: next})
+	}
 }
 
 // writeTables adds the planned writes to a transaction. It deletes early where it can, which frees unique values.
