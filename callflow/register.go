@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/callflow/registrar/history"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -92,7 +94,7 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 	if rejection = e.rejectionOf(d, request.Source); rejection != nil {
 		return nil, e.rejectRegister(r, d, rejection), true
 	}
-	all, rejection = e.bind(r, d.user, a.customer)
+	all, rejection = e.bind(r, d.user, a.customer, rules)
 	return all, rejection, true
 }
 
@@ -128,14 +130,20 @@ func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]
 		return nil, e.rejectRegister(r, d, rejection)
 	}
 	account, err := e.accountOf(ctx, d.user)
+	var rules []store.CallRule
+	if err == nil && d.user.PBX.Enabled {
+		rules, err = e.Directory.ListCallRules(ctx)
+	}
 	if err != nil {
 		return nil, e.rejectRegister(r, d, &signaling.Rejection{Status: 503, RetryAfter: call.RetryAfter})
 	}
-	return e.bind(r, d.user, account.CustomerID)
+	return e.bind(r, d.user, account.CustomerID, rules)
 }
 
-// bind applies the REGISTER of an authenticated user.
-func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.CustomerID) ([]signaling.Registered, *signaling.Rejection) {
+// bind applies the REGISTER of an authenticated user. It needs the call rules only for a PBX.
+func (e *Engine) bind(
+	r *signaling.Register, user store.SIPUser, customer store.CustomerID, rules []store.CallRule,
+) ([]signaling.Registered, *signaling.Rejection) {
 	if user.Username != r.User {
 		e.Registrar.LogRefusal(r, history.Owner{Customer: customer, Key: user.Key()}, history.NameMismatch)
 		warning := "the registered address must match the authenticated user: use sip:" + user.LocalName() + "@" + cmp.Or(user.Domain(), "HOST")
@@ -144,6 +152,12 @@ func (e *Engine) bind(r *signaling.Register, user store.SIPUser, customer store.
 	if r.Bulk() && !user.PBX.Enabled {
 		warning := "only a PBX registers all its numbers at once: turn this user's setting pbx on"
 		return nil, &signaling.Rejection{Status: 420, Headers: []signaling.Header{{Name: "Unsupported", Value: "gin"}}, Warning: warning}
+	}
+	if user.PBX.Enabled {
+		if err := pbx.CheckSource(rules, e.callerOf(r.Origin, telephone.Number{})); err != nil {
+			e.Registrar.LogRefusal(r, history.Owner{Customer: customer, Key: user.Key()}, history.TrustedSource)
+			return nil, &signaling.Rejection{Status: 403, Warning: err.Error()}
+		}
 	}
 	return e.Registrar.Register(r, user, customer)
 }

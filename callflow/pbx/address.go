@@ -83,6 +83,31 @@ func TrustingRule(rules []store.CallRule, c screening.Caller) *store.CallRule {
 	return nil
 }
 
+// CheckSource returns an error with the fix if a rule would take any call of a PBX at a source for a carrier's. Such a call needs no
+// password, so it would escape the PBX's caller IDs and channels. A challenge is no remedy, because an SBC at that source may also
+// bring carriers' calls. Trust of the node's own machine does not count, so that a PBX can be tried beside conclave dev.
+func CheckSource(rules []store.CallRule, c screening.Caller) error {
+	var forAnyNumber []store.CallRule
+	for _, r := range rules {
+		if r.Called == "" || screening.FromTrusted([]store.CallRule{r}, c) {
+			r.Called = ""
+			forAnyNumber = append(forAnyNumber, r)
+		}
+	}
+	rule, host := TrustingRule(forAnyNumber, c), c.Source.Addr().Unmap()
+	if rule == nil || rule.Source.Contains(localhost) && (host.IsLoopback() || c.Own) {
+		return nil
+	}
+	return trustedError(rule, host)
+}
+
+var localhost = netip.MustParseAddr("127.0.0.1")
+
+func trustedError(rule *store.CallRule, host netip.Addr) error {
+	return fmt.Errorf("call rule %d trusts %s as a carrier; narrow that rule, or put one before it: "+
+		"conclave rules add digest --source %s --position N", rule.Position, host, netip.PrefixFrom(host, host.BitLen()))
+}
+
 // Network has the addresses of carriers.
 type Network interface {
 	ListCallRules(context.Context) ([]store.CallRule, error)
@@ -106,9 +131,7 @@ func CheckAddresses(ctx context.Context, n Network, p store.PBX) error {
 			return fmt.Errorf("%w PBX address %s: the carrier %s has it; let the PBX register instead", store.ErrInvalid, a.Host, carriers[i].Name)
 		}
 		if rule := TrustingRule(rules, screening.Caller{Source: at, Transport: a.Transport}); rule != nil {
-			return fmt.Errorf("%w PBX address: call rule %d trusts %s as a carrier; narrow that rule, or put one before it: "+
-				"conclave rules add digest --source %s --position N", store.ErrInvalid, rule.Position, a.Host,
-				netip.PrefixFrom(at.Addr(), at.Addr().BitLen()))
+			return fmt.Errorf("%w PBX address: %w", store.ErrInvalid, trustedError(rule, at.Addr()))
 		}
 	}
 	return nil

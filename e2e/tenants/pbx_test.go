@@ -24,6 +24,7 @@ func TestPBXTrunks(t *testing.T) {
 		"emergency": callEmergencyFromPBX, "fax": faxWithPBX, "transfer": transferFromPBX, "two customers": keepPBXsApart,
 		"forged datagram": challengeDatagrams, "carriers": keepPBXsFromCarriers, "bulk registration": registerInBulk,
 		"transfer inside": transferInsidePBX, "domain": usePBXInDomain, "neighbours over TCP": tellPBXFromNeighbours,
+		"trusted network": registerFromTrustedNetwork,
 	}, "--country", "DE")
 }
 
@@ -409,6 +410,27 @@ func keepPBXsFromCarriers(w *world) {
 	x.presents(out, x.block+"00")
 	w.command("rules", "add", "refuse", "--position", "3", "--source", f.host+"/32")
 	x.isRefused(out.name, 403)
+}
+
+func registerFromTrustedNetwork(w *world) {
+	f := w.firm()
+	x := f.exchange()
+	x.line = x.phone.Gateway(caller.Account{Server: w.sip, User: x.name, Password: password, Tone: phoneTone})
+	gets := func(status int) func() bool {
+		return func() bool {
+			res, err := x.line.Send(w.ctx, "REGISTER", x.name, "", fmt.Sprintf("Contact: <sip:%s>", x.phone.Local()))
+			return err == nil && res.StatusCode == status
+		}
+	}
+	w.command("rules", "add", "trust", "--position", "7", "--source", f.host+"/32", "--called", "+49*")
+	w.await("the PBX is refused", gets(403))
+	f.user() // a phone still registers there
+	if said := w.command("users", "show", x.name); !strings.Contains(said, "digest rule") {
+		w.Errorf("the user's page lacks the fix:\n%s", said)
+	}
+	w.command("rules", "add", "digest", "--position", "6", "--source", f.host+"/32")
+	w.await("the PBX registers", gets(200))
+	x.as(foreignNumber).isRefused(f.hotline(), 403)
 }
 
 func registerInBulk(w *world) {

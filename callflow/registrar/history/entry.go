@@ -30,6 +30,7 @@ const (
 	NameMismatch  Reason = "name-mismatch"
 	LockedOut     Reason = "locked-out"
 	CallRule      Reason = "call-rule"
+	TrustedSource Reason = "trusted-source"
 	SessionEnded  Reason = "session-ended"
 	DeviceRevoked Reason = "device-revoked"
 	Malformed     Reason = "malformed"
@@ -44,6 +45,7 @@ var reasonTexts = map[Reason]string{
 	NameMismatch:  "The phone's user name and its authentication name differ. Make them the same.",
 	LockedOut:     "The phone is locked out after too many wrong passwords.",
 	CallRule:      "No call rule admits this address and transport.",
+	TrustedSource: "A call rule takes the PBX's address for a carrier's. The operator must put a digest rule for that address before it.",
 	SessionEnded:  "The web phone's session has ended. Sign in again.",
 	DeviceRevoked: "The device's credential is revoked or wrong. Give the phone a new URL.",
 	Malformed:     "The phone's credentials are malformed.",
