@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/conferences"
 	"github.com/conclave-voice/conclave/api/configfile"
 	"github.com/conclave-voice/conclave/api/controlsocket"
+	"github.com/conclave-voice/conclave/api/employees"
 	"github.com/conclave-voice/conclave/api/imports"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/nodes"
@@ -58,7 +59,7 @@ func New(c backend.Config) http.Handler {
 	}
 	for _, register := range []func(*rest.Server){
 		accounts.Register, applications.Register, audit.Register, callcontrol.Register, captures.Register, carriers.Register,
-		conferences.Register, imports.Register, nodes.Register, numbers.Register, office.Register,
+		conferences.Register, employees.Register, imports.Register, nodes.Register, numbers.Register, office.Register,
 		people.Register, personaldata.Register, pricing.Register, prompts.Register, recordings.Register,
 		rooms.Register, sipusers.Register, traces.Register, usage.Register,
 	} {

@@ -14,7 +14,7 @@ func Commands() []*cobra.Command {
 		transcriptsCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),
 		customersCommand(), tariffsCommand(), carriersCommand(), routesCommand(), productsCommand(), billingCommand(),
-		numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), tokensCommand(), webhooksCommand(),
+		numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), employeesCommand(), tokensCommand(), webhooksCommand(),
 		pushGatewaysCommand(), auditCommand(), nodesCommand(), sitesCommand(), journalCommand(), codecsCommand(), promptsCommand(),
 	}
 }

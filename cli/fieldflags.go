@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,6 +68,9 @@ func newFieldFlag(set *pflag.FlagSet, f fields.Field, goType reflect.Type, usage
 		flag.value = set.Duration(f.Flag, defaultOf[time.Duration](f), usage)
 	case f.Kind == fields.List:
 		flag.value = set.StringSlice(f.Flag, defaultOf[[]string](f), usage)
+		list := set.Lookup(f.Flag)
+		list.Value = multilineList{list.Value}
+		list.DefValue = list.Value.String()
 	case f.Kind == fields.Lines, f.Kind == fields.Dates: // a date may contain a comma
 		flag.value = set.StringArray(f.Flag, nil, usage)
 	case f.Kind == fields.Map:
@@ -80,6 +84,20 @@ func newFieldFlag(set *pflag.FlagSet, f fields.Field, goType reflect.Type, usage
 	}
 	return flag
 }
+
+// multilineList takes line breaks as commas. The list flag of pflag silently drops all lines but the first.
+type multilineList struct{ pflag.Value }
+
+func (l multilineList) Set(text string) error {
+	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+	for i := range lines {
+		lines[i] = strings.TrimSuffix(lines[i], ",")
+	}
+	return l.Value.Set(strings.Join(lines, ","))
+}
+
+// String is empty for an empty list, so that the help shows no default.
+func (l multilineList) String() string { return strings.TrimPrefix(l.Value.String(), "[]") }
 
 func defaultOf[T any](f fields.Field) (value T) {
 	if f.Default != nil {

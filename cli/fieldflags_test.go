@@ -23,6 +23,7 @@ func TestFlagsFillTheRequest(t *testing.T) {
 		{fields.Accounts, new(v1.AccountLimits), "--max-call-time 1500ms", "--max-call-time 1.5s: write whole seconds, from 0 up to 168h0m0s"},
 		{fields.Rooms, new(v1.RoomEdit), "--early 1500ms", `{"schedule":{"earlySeconds":1}}`},
 		{fields.Rooms, new(v1.NewRoom), "", `{"name":"","codeDigits":6}`},
+		{fields.Devices, new(v1.DeviceEdit), "--keys 101,\r\n102\n103\n", `{"keys":["101","102","103"]}`},
 		{fields.Carriers, new(v1.CarrierEdit), "--off", `{"off":true}`},
 	} {
 		var got []byte
@@ -30,7 +31,7 @@ func TestFlagsFillTheRequest(t *testing.T) {
 			got, err = json.Marshal(c.request)
 			return err
 		}}
-		editFlags(cmd, c.table, c.request).SetArgs(strings.Fields(c.flags))
+		editFlags(cmd, c.table, c.request).SetArgs(strings.Split(c.flags, " "))
 		if err := cmd.Execute(); err != nil {
 			got = []byte(err.Error())
 		}

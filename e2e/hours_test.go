@@ -37,10 +37,10 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 	ctx := within(t, 5*time.Minute)
 	n := startRun(t, ctx)
 	a, r := signInOfficeAdmin(t, ctx, n), reception{t, ctx}
-	a.Click("nav", "SIP users")
+	a.Click("nav", "Employees")
 	var phones []*baresip.Phone
 	for i, name := range []string{"ann", "bob", "cat"} {
-		a.Click("main", "New SIP user")
+		a.Click("main", "New phone or PBX")
 		a.Type("dialog [name=username]", name)
 		a.Type("dialog [name=extension]", fmt.Sprint(101+i))
 		a.Click("dialog", "Add user")

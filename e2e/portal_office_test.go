@@ -92,11 +92,11 @@ func TestOfficeIsSetUpInThePortal(t *testing.T) {
 	a := signInOfficeAdmin(t, ctx, n)
 
 	t.Log("the customer adds three phones")
-	a.Click("nav", "SIP users")
-	a.Shows("Add the first user")
+	a.Click("nav", "Employees")
+	a.Shows("Add the first employee")
 	var phones []*baresip.Phone
 	for i, name := range []string{"Ann <b>Lee</b>", "Bob Miller", "Cat Jones"} {
-		a.Click("main", "New SIP user")
+		a.Click("main", "New phone or PBX")
 		a.Type("dialog [name=name]", name)
 		a.Type("dialog [name=username]", strings.ToLower(name[:3]))
 		a.Type("dialog [name=extension]", fmt.Sprint(101+i))
@@ -163,7 +163,7 @@ func TestOfficeIsSetUpInThePortal(t *testing.T) {
 	must(t, outside.Hangup(ctx))
 
 	t.Log("a new password registers a phone, and a removed user leaves the group")
-	a.Click("nav", "SIP users")
+	a.Click("nav", "Employees")
 	a.Click("tbody", "Bob Miller")
 	a.Shows("baresip")
 	a.inspect("user")

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/week"
 )
 
@@ -174,7 +175,8 @@ func (u SIPUser) validateDevices() error {
 	}
 	list := u.Devices.List()
 	if len(list) > 0 && u.PBX.Enabled {
-		return fmt.Errorf("%w: a PBX cannot have devices, which would get all its calls; give them a user of their own", ErrConflict)
+		return refusal.Mark(invalid("SIP user", u.Username,
+			"a PBX cannot have devices, which would get all its calls; give them a user of their own"), "pbx", "pbx-with-devices")
 	}
 	if len(list) > MaxDevices {
 		return fmt.Errorf("%w: a SIP user has at most %d devices; remove one", ErrConflict, MaxDevices)

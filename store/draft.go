@@ -52,6 +52,10 @@ type Draft interface {
 	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
 	PutSIPUser(ctx context.Context, u SIPUser) error
 	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
+	DeleteSIPUser(ctx context.Context, realm, username string) error
+	// WritePerson sets a function that creates, edits or deletes one person, in the transaction that saves the draft. It may run several
+	// times, and its error saves nothing. The draft's reads do not see its write.
+	WritePerson(write func(People) error)
 	// RenameGroup replaces a group by one with another name, and has the references to it follow. realm is that of its SIP address.
 	RenameGroup(ctx context.Context, realm string, g Group) error
 }

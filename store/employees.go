@@ -14,9 +14,9 @@ const (
 // IsEmployee reports whether the role is that of a member or a receptionist.
 func (r TokenRole) IsEmployee() bool { return r == TokenMember || r == TokenReceptionist }
 
-// Employment is what only an employee has.
+// Employment is what only a customer's person has.
 type Employment struct {
-	// AccountID pays for the rooms that the person creates.
+	// AccountID pays for the rooms that a member or a receptionist creates.
 	AccountID AccountID
 	// UserKey is the SIPUser.Key of the person's phone, or empty. It counts only while the person's customer has that user.
 	UserKey string
@@ -26,8 +26,8 @@ func (p Person) validateRole() error {
 	if p.Role.IsEmployee() {
 		return first(belongs("person", TokenCustomer, p.CustomerID), identified("account of a "+string(p.Role), p.AccountID))
 	}
-	if p.Employment != (Employment{}) {
-		return invalid("role of a person", p.Role, "only a member or a receptionist has an account and a SIP user")
+	if p.AccountID != "" || p.UserKey != "" && p.Role == TokenOperator {
+		return invalid("role of a person", p.Role, "only a member or a receptionist has an account, and an operator has no SIP user")
 	}
 	return belongs("person", p.Role, p.CustomerID)
 }

@@ -11,6 +11,8 @@ import (
 
 // People stores the portal's users and their sessions, which are expiring API tokens that name a person.
 type People interface {
+	Staff
+
 	// CreatePerson adds a person. ErrConflict: another person of the customer, or for an operator another operator, has the
 	// e-mail address.
 	CreatePerson(ctx context.Context, p Person) error

@@ -119,6 +119,8 @@ func bodies(d tenantData) map[string]string {
 		"put-mailbox-pin":       `{"pin":"4711"}`,
 		"edit-voice-message":    `{"heard":true}`,
 		"add-person":            fmt.Sprintf(`{"email":"bob@example.com","role":"customer","customerId":%q}`, d.customer.ID),
+		"add-employee":          fmt.Sprintf(`{"name":"Eve","account":%q}`, d.account.ID),
+		"edit-employee":         `{"name":"Eva"}`,
 		"edit-person":           `{"name":"Bob"}`,
 		"send-invitation":       `{"to":["ann@example.com"]}`,
 		"invite-person":         `{}`,
@@ -200,6 +202,7 @@ func queries(d tenantData) map[string]string {
 
 // fillIn puts ids into a path.
 func fillIn(path string, d tenantData) string {
+	path = strings.Replace(path, "{employee}", "{person}", 1)
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID),
 		"{transcript}", string(d.transcript.ID), "{gateway}", "android", "{device}", "Desk", "{hold}", "nothing", "{capture}", "nothing",

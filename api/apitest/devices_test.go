@@ -28,7 +28,7 @@ func (f *fixture) addDevice(user, name string) (v v1.DeviceSetup) {
 func TestDevicesAreManaged(t *testing.T) {
 	f := newFixture(t, false)
 	f.reconfigure(func(c *backend.Config) { c.CustomerSIPUsers = 5 })
-	ann := f.phoneSettings("operator", "/sip-users", `{"username":"ann","account":"account one"}`)
+	ann := f.phoneSettings("operator", "/sip-users", `{"username":"ann","account":"account one","extension":"101"}`)
 	desk := f.addDevice("ann", "Desk")
 	stored, err := f.store.SIPUser(f.Context(), ann.Realm, "ann")
 	f.must(err)
@@ -57,7 +57,10 @@ func TestDevicesAreManaged(t *testing.T) {
 		{"customer", "PATCH " + all + "/Desk", `{"name":".."}`, 422, "such as Desk"},
 		{"customer", "PATCH " + all + "/Desk", `{"keys":["bob"]}`, 422, "an extension or a feature code"},
 		{"customer", "PATCH " + all + "/desk", `{"keys":[" 101 ","*701 = Park"]}`, 200, `["101","*701=Park"]`},
-		{"operator", "PATCH /sip-users/ann", `{"pbx":true}`, 409, "cannot have devices"},
+		{"operator", "PATCH /sip-users/ann", `{"pbx":true}`, 422, "cannot have devices"},
+		{"customer", "PATCH " + all + "/Desk", `{"keys":["101","177"]}`, 422, "leads nowhere"},
+		{"customer", "PATCH /sip-users/ann", `{"extension":"105"}`, 200, ""},
+		{"customer", "PATCH " + all + "/Desk", `{"keys":["101","*701=Park"]}`, 200, ""},
 		{"operator", "PUT /sip-users/ann", `{` + loginOfOne + `}`, 200, ""},
 		{"reader", "GET " + all, "", 200, desk.Login},
 		{"operator", "PUT /sip-users/" + desk.Login, `{` + loginOfOne + `}`, 422, "a device's login"},

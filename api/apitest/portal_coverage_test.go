@@ -16,7 +16,8 @@ var portalModules = map[string]string{
 	"views/account.js": `make-authenticator set-authenticator connect-identity disconnect-identity change-password list-sessions
 		end-session`,
 	"views/signin.js": "sign-in sign-in-sip-user forget-password show-link choose-password show-provider go-to-provider sign-in-by-provider",
-	"views/people.js": "list-people add-person edit-person remove-person invite-person",
+	"views/people.js": "list-people add-person edit-person remove-person",
+	"views/employees": "list-employees get-employee add-employee edit-employee remove-employee get-employee-defaults invite-person",
 	"views/tokens.js": "list-tokens add-token edit-token remove-token",
 	"views/audit.js":  "list-audit",
 	"views/branding.js": `get-branding edit-branding upload-logo remove-logo get-customer-branding edit-customer-branding
@@ -71,9 +72,10 @@ var portalModules = map[string]string{
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 
 	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
-	"views/users.js":    "list-sip-users get-sip-user get-speed-dials edit-speed-dials list-registrations list-unknown-registrations",
+	"views/users.js":    "list-sip-users get-sip-user list-unknown-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
-		list-call-links revoke-call-link revoke-call-links list-user-devices add-device edit-device reset-device remove-device`,
+		list-call-links revoke-call-link revoke-call-links list-user-devices add-device edit-device reset-device remove-device
+		get-speed-dials edit-speed-dials list-registrations`,
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,

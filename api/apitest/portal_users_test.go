@@ -22,16 +22,16 @@ func TestPortalEditsSIPUsers(t *testing.T) {
 		`{"account":"account one","password":"long enough","callsOut":false,"name":"Bob Miller"}`)
 	b := browser.Start(t)
 	for _, c := range []struct {
-		token, page string
-		callsOut    bool
-	}{{"customer", "users", true}, {"operator", "users", false}} {
+		token, page, button string
+		callsOut            bool
+	}{{"customer", "users/show/bob", "Phone settings", true}, {"operator", "users", "Edit", false}} {
 		b.Open(f.server.URL + portal.Prefix)
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[c.token]))
 		b.Open("about:blank")
 		b.Open(f.server.URL + portal.Prefix + "#/" + c.page)
 		b.Shows("Bob Miller")
-		b.Click("tbody", "Edit")
+		b.Click("main", c.button)
 		b.Shows("May dial outside numbers")
 		b.Evaluate("document.querySelector('[name=callsOut]').click()")
 		b.Click("dialog", "Save")
@@ -66,12 +66,12 @@ func TestPortalSetsUpAnOffice(t *testing.T) {
 		b.Holds("!document.querySelector('dialog')")
 	}
 	open("customer", "users")
-	fill("tbody", "Edit", "extension", "102")
-	b.Shows("102")
 	b.Click("tbody", "bob")
+	fill("main", "Edit", "extension", "102")
+	b.Shows("102")
 	fill("main", "Edit forwarding", "busy", "4989123456")
 	fill("main", "Edit speed dials", "speedDials", "7 = 103")
-	b.Click("main", "← SIP users")
+	b.Click("main", "← Employees")
 	b.Click("main", "Office settings")
 	b.Shows("Office settings of one")
 	fill("main", "Edit speed dials", "speedDials", "1 = carol")

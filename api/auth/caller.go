@@ -47,8 +47,15 @@ func (c Caller) Actor() rights.Actor {
 	if c.Scope.Owner() != "" {
 		return rights.Actor{Role: rights.Member, UserKey: c.userKey}
 	}
-	return rights.Actor{Role: rights.RoleOf(c.Role), Account: c.Scope.AccountID, UserKey: c.userKey}
+	actor := rights.Actor{Role: rights.RoleOf(c.Role), Account: c.Scope.AccountID}
+	if actor.IsEmployee() || c.Role == RoleUser { // a manager's phone neither limits its commands nor pays for them
+		actor.UserKey = c.userKey
+	}
+	return actor
 }
+
+// HasPhone reports whether the caller is a person who is linked to a SIP user.
+func (c Caller) HasPhone() bool { return c.userKey != "" }
 
 // TokenHash returns the stored form of the caller's API token. It is empty for a session and for a local caller.
 func (c Caller) TokenHash() string {

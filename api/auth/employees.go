@@ -8,7 +8,9 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/internal/nearest"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -52,11 +54,16 @@ func (s *Service) LinkedUser(ctx context.Context, c store.CustomerID, key string
 // employment returns that of a person after a request. account and username are nil if the request leaves them out.
 func (s *Service) employment(ctx context.Context, p store.Person, account, username *string) (e store.Employment, err error) {
 	given := func(value *string) bool { return value != nil && *value != "" }
-	if !p.Role.IsEmployee() {
-		if given(account) || given(username) {
-			err = problem.New(http.StatusUnprocessableEntity, "only a member or a receptionist has an account and a SIP user; leave them out")
-		}
+	if given(account) && !p.Role.IsEmployee() {
+		return e, problem.New(http.StatusUnprocessableEntity, "only a member or a receptionist has an account; leave it out")
+	}
+	if !p.Role.IsEmployee() && !given(username) && p.UserKey == "" {
+		return e, nil
+	}
+	if err := s.CheckMayHavePhone(p.Role); err != nil && given(username) {
 		return e, err
+	} else if err != nil {
+		return e, nil // the new role ends the link
 	}
 	if p.CustomerID == "" {
 		return e, problem.New(http.StatusUnprocessableEntity, "customerId: give the person's customer")
@@ -75,13 +82,35 @@ func (s *Service) employment(ctx context.Context, p store.Person, account, usern
 		}
 		e = store.Employment{AccountID: cmp.Or(e.AccountID, u.AccountID), UserKey: u.Key()}
 	}
-	switch customer := (store.Scope{CustomerID: p.CustomerID}); {
+	switch {
+	case !p.Role.IsEmployee():
+		e.AccountID = ""
 	case given(account):
-		e.AccountID, err = s.namedAccount(ctx, customer, *account)
+		e.AccountID, err = s.PayingAccount(ctx, p.CustomerID, *account)
 	case e.AccountID == "":
-		e.AccountID, err = s.onlyAccount(ctx, customer)
+		e.AccountID, err = s.PayingAccount(ctx, p.CustomerID, "")
 	}
 	return e, err
+}
+
+// CheckMayHavePhone returns an error unless a person with a role can be linked to a SIP user.
+func (s *Service) CheckMayHavePhone(role store.TokenRole) error {
+	switch {
+	case role == store.TokenOperator:
+		return problem.New(http.StatusUnprocessableEntity, "an operator has no SIP user; leave it out")
+	case !role.IsEmployee() && s.cfg.Cluster.Supports(membership.ManagerPhones) != nil: // its error names a node, which is not for customers
+		err := problem.New(http.StatusConflict, "a phone for a manager or a reader needs all nodes upgraded; try again after the upgrade")
+		return refusal.Mark(err, "role", "manager-phone-upgrade")
+	}
+	return nil
+}
+
+// PayingAccount finds an account of a customer. An empty idOrName selects its only one.
+func (s *Service) PayingAccount(ctx context.Context, c store.CustomerID, idOrName string) (store.AccountID, error) {
+	if idOrName == "" {
+		return s.onlyAccount(ctx, store.Scope{CustomerID: c})
+	}
+	return s.namedAccount(ctx, store.Scope{CustomerID: c}, idOrName)
 }
 
 func (s *Service) namedAccount(ctx context.Context, customer store.Scope, idOrName string) (store.AccountID, error) {

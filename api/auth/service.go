@@ -8,6 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/mail"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -41,8 +42,11 @@ type Config struct {
 	// Provider is the OpenID Connect provider; nil if there is none.
 	Provider *Provider
 	SIPUsers SIPUsers
-	Clock    clockwork.Clock
-	Logger   hclog.Logger
+	Cluster  interface {
+		Supports(membership.Feature) error
+	}
+	Clock  clockwork.Clock
+	Logger hclog.Logger
 }
 
 // Service authenticates requests and changes credentials. It is safe for concurrent use. Its methods need a context

@@ -31,7 +31,8 @@ var notConfiguration = map[string][]string{
 		"rotate-webhook-secret", "reset-sip-password", "reset-device"},
 	"renaming, restoring, and the end of a customer": {"edit-tariff", "edit-product", "edit-carrier",
 		"restore-account", "restore-customer", "restore-tariff", "remove-customer"},
-	"other ways to the same settings": {"/configuration", "/spreadsheets/", "put-rates", "import-rates", "revoke-call-links"},
+	"other ways to the same settings": {"/configuration", "/spreadsheets/", "put-rates", "import-rates", "revoke-call-links",
+		"/customers/{customer}/employees"},
 }
 
 // byHooks are the operations that kinds use besides their four.

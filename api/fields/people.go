@@ -16,7 +16,7 @@ var People = Table{Name: "people", View: v1.Person{}, Requests: []any{v1.NewPers
 		Flag: "account", Usage: "`ACCOUNT` that pays for a member's rooms; default: its SIP user's, or the only one",
 		EditUsage: "`ACCOUNT` that pays for the rooms that a member creates from now on"},
 	{Path: "sipUser", Kind: Reference,
-		Flag: "sip-user", Usage: "`USERNAME` of a member's phone", EditUsage: "`USERNAME` of a member's phone; empty: none"},
+		Flag: "sip-user", Usage: "`USERNAME` of the person's phone", EditUsage: "`USERNAME` of the person's phone; empty: none"},
 	{Path: "password", Kind: Secret}, // "people password" prompts for it, which keeps it out of the shell's history
 	{Path: "hasAuthenticator", Kind: Bool, Flag: "lost-authenticator"},
 	{Path: "hasProvider", Kind: Bool, Flag: "disconnect"},

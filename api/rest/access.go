@@ -18,7 +18,7 @@ import (
 
 func newAuth(c backend.Config) *auth.Service {
 	return auth.New(auth.Config{Store: c.Store, Query: c.Database.Do, Open: c.Open, Guard: c.Guard, Mail: c.Mail,
-		PortalURL: c.PortalURL, Provider: c.Provider, Clock: c.Clock, Logger: c.Logger,
+		PortalURL: c.PortalURL, Provider: c.Provider, Clock: c.Clock, Logger: c.Logger, Cluster: c.Cluster,
 		SIPUsers: auth.SIPUsers{Directory: c.Copy, Realm: c.Realm, Mailboxes: c.Mailboxes, Keys: c.LinkKeys,
 			SignOuts: websession.NewSignOuts(c.OfficeState),
 			OnSignIn: func(ctx context.Context, u store.SIPUser, customer store.CustomerID) {
@@ -53,7 +53,7 @@ func (s *Server) admit(ctx huma.Context, next func(huma.Context)) {
 	if s.Connections != nil {
 		s.Connections.Authenticated(ctx.Context())
 	}
-	if !ok || !e.Allows(who.Role) {
+	if !ok || !e.Allows(who.Role) && !e.needsOwnPhone(who) {
 		s.refuse(ctx, e.forbidden(who))
 		return
 	}

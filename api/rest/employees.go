@@ -46,10 +46,15 @@ func (e Endpoint) allowsEmployee(role store.TokenRole) bool {
 		role == store.TokenReceptionist && slices.Contains(SwitchboardOperations, e.ID)
 }
 
+// needsOwnPhone reports whether a person may use an operation only as its SIP user, as a reader does to change its own forwarding.
+func (e Endpoint) needsOwnPhone(who auth.Caller) bool {
+	return who.HasPhone() && e.allowsUsers() && (!e.Allows(who.Role) || e.ID == "get-phone-credentials")
+}
+
 // actingCaller returns a caller with the role and the scope in which it uses an operation that it is allowed.
 func actingCaller(ctx context.Context, service *auth.Service, e Endpoint, who auth.Caller) (auth.Caller, error) {
 	switch {
-	case !who.Role.IsEmployee() || slices.Contains(signInOperations, e.ID):
+	case !who.Role.IsEmployee() && !e.needsOwnPhone(who) || slices.Contains(signInOperations, e.ID):
 		return who, nil
 	case who.Role == store.TokenReceptionist && slices.Contains(SwitchboardOperations, e.ID):
 		return who.AtSwitchboard(), nil

@@ -124,13 +124,15 @@ func checkOwnersChange(old, r store.Room) error {
 
 // ReclaimRooms gives a leaving person's rooms to the customer. New codes revoke their links and invitations, which the person still has.
 func ReclaimRooms(ctx context.Context, drafter drafts.Drafter, id store.PersonID) error {
-	return drafter.Run(ctx, func(ctx context.Context, d *drafts.Draft) error {
-		var failure error
-		for _, r := range d.ReleaseRooms(ctx, id) { // to the end, so that one pass asks for the codes of all
-			r.HostCode, r.GuestCode, r.UpdatedAt = "", "", d.Now()
-			_, err := d.UpdateRoom(ctx, store.Scope{}, r)
-			failure = cmp.Or(failure, err)
-		}
-		return failure
-	})
+	return drafter.Run(ctx, func(ctx context.Context, d *drafts.Draft) error { return ReclaimRoomsIn(ctx, d, id) })
+}
+
+// ReclaimRoomsIn is ReclaimRooms as a part of a draft.
+func ReclaimRoomsIn(ctx context.Context, d *drafts.Draft, id store.PersonID) (failure error) {
+	for _, r := range d.ReleaseRooms(ctx, id) { // to the end, so that one pass asks for the codes of all
+		r.HostCode, r.GuestCode, r.UpdatedAt = "", "", d.Now()
+		_, err := d.UpdateRoom(ctx, store.Scope{}, r)
+		failure = cmp.Or(failure, err)
+	}
+	return failure
 }

@@ -23,7 +23,7 @@ import (
 
 // deviceResource serves the operations on the phones that set themselves up. Package provisioning serves their URLs.
 type deviceResource struct {
-	store   store.SIPUsers
+	store   backend.Store
 	replica backend.Copy
 	cluster backend.Cluster
 	drafts  drafts.Drafter
@@ -46,7 +46,7 @@ func registerDevices(s *rest.Server) {
 		Access: auth.Manager, Status: http.StatusCreated, Errors: refused}, h.add)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: one, ID: "edit-device", Tag: "Office",
 		Summary: "Change a device", Doc: "The phone gets the change when it next fetches its settings.",
-		Access: auth.Manager, Errors: refused}, drafts.Handler(h.drafts, editDevice))
+		Access: auth.Manager, Errors: refused}, h.edit)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: one + "/url", ID: "reset-device", Tag: "Office",
 		Summary: "Generate a new URL and credential for a device", Doc: "Only this response contains the URL. The old ones stop working.",
 		Access: auth.Manager, Errors: refused}, h.reset)
@@ -150,6 +150,9 @@ func (h deviceResource) add(ctx context.Context, in *struct {
 	if err := applyDevice(&device, v1.DeviceEdit{Name: &in.Body.Name, DeviceSettings: in.Body.DeviceSettings}); err != nil {
 		return nil, err
 	}
+	if err := h.checkLampKeys(ctx, in.Username, in.Body.Keys); err != nil {
+		return nil, err
+	}
 	return h.issue(ctx, func(ctx context.Context, d *drafts.Draft) (store.SIPUser, store.Device, error) {
 		u, err := visibleUser(ctx, d, d.Realm, "", in.Username)
 		return u, device, err
@@ -190,10 +193,19 @@ func (h deviceResource) issue(
 	return &deviceSetupReply{"no-store", setup}, err
 }
 
-func editDevice(ctx context.Context, d *drafts.Draft, in *struct {
+type deviceEdit struct {
 	InDevice
 	Body v1.DeviceEdit
-}) (*rest.Reply[v1.Device], error) {
+}
+
+func (h deviceResource) edit(ctx context.Context, in *deviceEdit) (*rest.Reply[v1.Device], error) {
+	if err := h.checkLampKeys(ctx, in.Username, in.Body.Keys); err != nil {
+		return nil, err
+	}
+	return drafts.Handler(h.drafts, editDevice)(ctx, in)
+}
+
+func editDevice(ctx context.Context, d *drafts.Draft, in *deviceEdit) (*rest.Reply[v1.Device], error) {
 	u, device, err := in.find(ctx, d)
 	if err == nil {
 		err = applyDevice(&device, in.Body)

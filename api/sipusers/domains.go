@@ -91,9 +91,9 @@ func domainOfAccount(ctx context.Context, d *drafts.Draft, id store.AccountID) (
 	return c.Domain, err
 }
 
-// chosenUsername checks the name that a customer has chosen. In a SIP domain it needs no suffix, and may be an extension. A longer number
+// ChosenUsername checks the name that a customer has chosen. In a SIP domain it needs no suffix, and may be an extension. A longer number
 // would pass for a caller ID.
-func chosenUsername(c store.Customer, name string) (string, error) {
+func ChosenUsername(c store.Customer, name string) (string, error) {
 	if c.Domain == "" {
 		return customerUsername(c.ID, name)
 	}
@@ -104,7 +104,7 @@ func chosenUsername(c store.Customer, name string) (string, error) {
 	return name, nil
 }
 
-// phoneSettings returns what is typed into a user's phone.
-func phoneSettings(server string, u store.SIPUser, password string) v1.PhoneSettings {
+// PhoneSettings returns what is typed into a user's phone.
+func PhoneSettings(server string, u store.SIPUser, password string) v1.PhoneSettings {
 	return v1.PhoneSettings{Server: server, Username: u.LocalName(), Domain: u.Domain(), Realm: u.DigestRealm(), Password: password}
 }

@@ -24,16 +24,13 @@ import (
 // phoneAccounts has the handlers by which customers too can add SIP users. The node generates the passwords, because a guessed one
 // lets a stranger make calls that the operator's carriers charge for.
 type phoneAccounts struct {
-	store            store.SIPUsers
-	phoneServer      string
-	customerSIPUsers int
-	drafts           drafts.Drafter
+	users       UserResource
+	phoneServer string
+	drafts      drafts.Drafter
 }
 
 func registerPhoneAccounts(s *rest.Server) {
-	h := phoneAccounts{
-		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, drafts: drafts.New(s),
-	}
+	h := phoneAccounts{users: NewUserResource(s), phoneServer: s.PhoneServer, drafts: drafts.New(s)}
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users", ID: "add-sip-user", Tag: "Callers",
 		Summary: "Add a SIP user with a generated password",
 		Doc: "Only this response contains the password. A username that a customer without a SIP domain chooses gets its suffix. " +
@@ -54,33 +51,37 @@ func checkSelfService(ctx context.Context, limit int) error {
 }
 
 func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }) (*rest.Reply[v1.PhoneSettings], error) {
-	b, caller := in.Body, auth.CallerOf(ctx)
-	err := checkSelfService(ctx, h.customerSIPUsers)
-	if err == nil && !caller.Administers() {
-		err = h.checkLimit(ctx, caller.Scope)
-	}
-	if err != nil {
+	if err := h.users.CheckMayAdd(ctx); err != nil {
 		return nil, err
 	}
-	put := &struct {
-		lookup.InUser
-		Body v1.PutSIPUser
-	}{lookup.InUser{Username: b.Username}, v1.PutSIPUser{
-		Account: b.Account, Password: GeneratePassword(),
-		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
-	}}
 	var u store.SIPUser
-	err = h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) (err error) {
-		if u, err = userToAdd(ctx, d, b.Account, b.Username); err == nil {
-			put.Username = u.Username
-			_, err = PutUser(ctx, d, put)
-		}
+	password := GeneratePassword()
+	err := h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) (err error) {
+		u, err = AddUser(ctx, d, in.Body, password)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &rest.Reply[v1.PhoneSettings]{Body: phoneSettings(h.phoneServer, u, put.Body.Password)}, nil
+	return &rest.Reply[v1.PhoneSettings]{Body: PhoneSettings(h.phoneServer, u, password)}, nil
+}
+
+// AddUser creates a SIP user in the draft, unless its name is taken. Call UserResource.CheckMayAdd first.
+func AddUser(ctx context.Context, d *drafts.Draft, b v1.NewSIPUser, password string) (store.SIPUser, error) {
+	u, err := userToAdd(ctx, d, b.Account, b.Username)
+	if err != nil {
+		return u, err
+	}
+	_, err = PutUser(ctx, d, &struct {
+		lookup.InUser
+		Body v1.PutSIPUser
+	}{lookup.InUser{Username: u.Username}, v1.PutSIPUser{
+		Account: b.Account, Password: password, CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
+	}})
+	if err != nil {
+		return u, err
+	}
+	return d.SIPUser(ctx, u.Realm, u.Username)
 }
 
 // userToAdd returns the Username and Realm of a new user, unless its name is taken.
@@ -91,7 +92,7 @@ func userToAdd(ctx context.Context, d *drafts.Draft, account, name string) (u st
 	}
 	c, err := d.Customer(ctx, store.Scope{}, a.CustomerID)
 	if err == nil && !auth.CallerOf(ctx).Administers() {
-		name, err = chosenUsername(c, name)
+		name, err = ChosenUsername(c, name)
 	}
 	if err != nil {
 		return u, err
@@ -102,9 +103,18 @@ func userToAdd(ctx context.Context, d *drafts.Draft, account, name string) (u st
 	return u, cmp.Or[error](err, problem.New(http.StatusConflict, "the username %q is taken; choose another", name))
 }
 
-func (h phoneAccounts) checkLimit(ctx context.Context, customer store.Scope) error {
-	limit := h.customerSIPUsers
-	users, err := h.store.SIPUsersOf(ctx, customer, store.Page{Limit: limit})
+// MayManage reports whether the caller may add and remove SIP users at all.
+func (h UserResource) MayManage(ctx context.Context) bool {
+	return checkSelfService(ctx, h.customerSIPUsers) == nil
+}
+
+// CheckMayAdd returns an error unless the caller may add one more SIP user.
+func (h UserResource) CheckMayAdd(ctx context.Context) error {
+	limit, caller := h.customerSIPUsers, auth.CallerOf(ctx)
+	if err := checkSelfService(ctx, limit); err != nil || caller.Administers() {
+		return err
+	}
+	users, err := h.store.SIPUsersOf(ctx, caller.Scope, store.Page{Limit: limit})
 	if err == nil && len(users) >= limit {
 		err = problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit)
 	}
@@ -144,5 +154,5 @@ func resetSIPPassword(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := d.PutSIPUser(ctx, u); err != nil {
 		return nil, err
 	}
-	return &rest.Reply[v1.PhoneSettings]{Body: phoneSettings(d.PhoneServer, u, password)}, nil
+	return &rest.Reply[v1.PhoneSettings]{Body: PhoneSettings(d.PhoneServer, u, password)}, nil
 }

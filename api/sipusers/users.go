@@ -70,8 +70,8 @@ func View(u store.SIPUser) v1.SIPUser {
 		Extension: u.Extension, PickupGroup: u.PickupGroup, VoiceMail: string(u.VoiceMail), Email: u.Email, PBX: PBXView(u.PBX)}
 }
 
-// withPhones is View for several users, with their phones and forwarding.
-func (h UserResource) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
+// WithPhones is View for several users, with their phones and forwarding.
+func (h UserResource) WithPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
 	var phones map[string][]registrar.Binding
 	if h.phones != nil {
 		phones = h.phones.Phones(ctx, users)
@@ -119,7 +119,7 @@ func (h UserResource) ListUsers(ctx context.Context, scope store.Scope, in *stru
 	if err != nil {
 		return nil, err
 	}
-	out := rest.PageOf(page, rows, store.SIPUser.Address, h.withPhones(ctx, rows...))
+	out := rest.PageOf(page, rows, store.SIPUser.Address, h.WithPhones(ctx, rows...))
 	return out, lookup.FillLabels(ctx, h.store, out.Body.Items, userLabels)
 }
 
@@ -175,7 +175,7 @@ func (h UserResource) getUser(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return lookup.Labelled(ctx, h.store, h.withPhones(ctx, u)(u), userLabels)
+	return lookup.Labelled(ctx, h.store, h.WithPhones(ctx, u)(u), userLabels)
 }
 
 // PutUser creates a SIP user in the draft, or updates the one with that name and realm.
@@ -275,6 +275,19 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	return lookup.Labelled(ctx, d, View(u), userLabels)
 }
 
+// RemoveUser removes, in the draft, a customer's user with exactly that name.
+func RemoveUser(ctx context.Context, d *drafts.Draft, customer store.CustomerID, username string) error {
+	u, err := d.SIPUser(ctx, d.Realm, username)
+	if err == nil {
+		_, err = d.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
+	}
+	if err := cmp.Or(checkSelfService(ctx, d.CustomerSIPUsers), err); err != nil {
+		return err
+	}
+	drafts.NoteRemoved(d, customer, u)
+	return d.DeleteSIPUser(ctx, d.Realm, username)
+}
+
 func (h UserResource) removeUser(ctx context.Context, in *struct {
 	lookup.InUser
 	lookup.InRealm
@@ -300,6 +313,6 @@ func (h UserResource) removeUser(ctx context.Context, in *struct {
 		return &rest.Empty{}, err
 	}
 	return &rest.Empty{}, backend.AfterSave(ctx, func(context.Context) error {
-		return errors.Join(h.officeState.DeleteOwner("", u.Key()), drafts.Renaming{Customer: customer, Old: u.Username}.Follow(h.officeState))
+		return drafts.Renaming{Customer: customer, Old: u.Username, RemovedKey: u.Key()}.Follow(h.officeState)
 	})
 }

@@ -123,7 +123,7 @@ type NewPerson struct {
 	CustomerID string `json:"customerId,omitempty" maxLength:"64" doc:"Required unless the caller belongs to the customer; not allowed for operator"`
 	Password   string `json:"password,omitempty" maxLength:"500" doc:"If omitted, the user cannot sign in with a password yet"`
 	Account    string `json:"account,omitempty" maxLength:"255" doc:"Pays for a member's rooms: id or name. Default: its SIP user's, or the only one"`
-	SIPUser    string `json:"sipUser,omitempty" maxLength:"255" doc:"The user name of a member's or a receptionist's phone"`
+	SIPUser    string `json:"sipUser,omitempty" maxLength:"255" doc:"The user name of its phone. An operator has none"`
 }
 
 // EditPerson changes a person. Omitted fields keep their values.

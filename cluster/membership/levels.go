@@ -34,6 +34,9 @@ const SIPDomains Feature = "SIP domains"
 // PBXTrunks are SIP users with the settings of a PBX. An older node takes them for phones.
 const PBXTrunks Feature = "PBX trunks"
 
+// ManagerPhones are the SIP users of managers and readers. An older node takes such a person for invalid.
+const ManagerPhones Feature = "phones of managers"
+
 // Devices have credentials of their own. An older node counts those as wrong passwords, and locks their network out.
 const Devices Feature = "devices"
 
@@ -53,6 +56,7 @@ var featureLevels = map[Feature]uint64{
 	ForwardedCallerID: 14,
 	SIPDomains:        14,
 	CallRecording:     14,
+	ManagerPhones:     14,
 	PBXTrunks:         14,
 	Devices:           14,
 	Protection:        14,

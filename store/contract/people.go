@@ -11,6 +11,7 @@ var peopleTests = []test{
 	{"People", testPeople},
 	{"SessionsEnd", testSessions},
 	{"APersonHasFewSessions", testManySessions},
+	{"PeopleAndSIPUsersAreOneList", testStaff},
 }
 
 func (f *fixture) person(email string) store.Person {

@@ -316,7 +316,7 @@ func (s *Store) RenameSIPUser(ctx context.Context, username string, u store.SIPU
 }
 
 func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error {
-	return s.draftOne(ctx, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.deleteSIPUser(ctx, realm, username) })
+	return s.draftOne(ctx, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.DeleteSIPUser(ctx, realm, username) })
 }
 
 const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers, ceiling, " +

@@ -64,6 +64,8 @@ type pass struct {
 	// namedRooms are the results of RoomsNamed, by scope and name.
 	namedRooms map[key][]store.Room
 	nameLists  int // calls of NamesOf
+
+	writePerson func(store.People) error // may be nil
 }
 
 // auditedChange becomes an entry of the audit trail when the draft is saved.

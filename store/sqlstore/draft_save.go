@@ -16,6 +16,9 @@ import (
 // changed what the draft has read.
 func (d *draft) save(ctx context.Context) error {
 	if len(d.notes) == 0 {
+		if d.writePerson != nil {
+			return d.writePerson(d.store)
+		}
 		return nil
 	}
 	s, at := d.store, micros(fault.Clock().Now())
@@ -28,11 +31,16 @@ func (d *draft) save(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if d.writePerson != nil {
+		defer s.noteEdits(edited)
+		return d.saveWithPerson(ctx, p)
+	}
 	if s.tx != nil {
 		s.noteEdits(edited)
 		return s.tx.run(ctx, p)
 	}
-	unsure, revised := false, d.capture()
+	unsure, revised := false, s.newCapture()
+	d.addChanges(revised)
 	err = s.retry(ctx, "write", func() (class, error) {
 		committing, err := s.attempt(ctx, readCommitted, false, func() *capture { return revised }, func(q tx) error {
 			*q.later = *p
@@ -74,11 +82,10 @@ func (d *draft) findCommit(ctx context.Context, revised *capture, failure error)
 	return failure
 }
 
-// capture returns the changes of the last pass; nil if the store records none.
-func (d *draft) capture() *capture {
-	c := d.store.newCapture()
+// addChanges adds those of the last pass to a revision. c is nil if the store records none.
+func (d *draft) addChanges(c *capture) {
 	if c == nil {
-		return nil
+		return
 	}
 	for _, t := range d.tables {
 		t.capture(c)
@@ -86,7 +93,6 @@ func (d *draft) capture() *capture {
 	for _, entry := range d.ledger {
 		c.add("ledger_entry", revision.Change{After: clean(entry)})
 	}
-	return c
 }
 
 // plan makes the statements. The rows that calls read and update come last, so that they are locked for the shortest time.

@@ -109,8 +109,7 @@ func (p *userDraft) keptDevices(old, u store.SIPUser) store.Devices {
 	return u.Devices
 }
 
-// deleteSIPUser is not part of store.Draft: only the Store uses it.
-func (p *userDraft) deleteSIPUser(ctx context.Context, realm, username string) error {
+func (p *userDraft) DeleteSIPUser(ctx context.Context, realm, username string) error {
 	old, found := p.users.get(key{realm, username})
 	if !found {
 		return failed(store.ErrNotFound, "remove SIP user %q", username)

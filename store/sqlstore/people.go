@@ -46,6 +46,9 @@ const placeholderDomain = "@shared.invalid"
 
 func placeholderEmail(id store.PersonID) string { return string(id) + placeholderDomain }
 
+// personEmail is the expression for a person's address.
+const personEmail = "CASE WHEN email = id || '" + placeholderDomain + "' THEN shared_email ELSE email END"
+
 // hasEmail is the condition that a person has the address $1.
 const hasEmail = "(email = $1 OR shared_email = $1 AND email = id || '" + placeholderDomain + "')"
 
@@ -134,8 +137,7 @@ func (s *Store) PersonByIdentity(ctx context.Context, id store.Identity) (store.
 func (s *Store) ListPeople(ctx context.Context, sc store.Scope, p store.Page) ([]store.Person, error) {
 	var w where
 	w.scope(sc, "customer_id")
-	const email = "CASE WHEN email = id || '" + placeholderDomain + "' THEN shared_email ELSE email END"
-	w.search(p.Search, sc, "person", searched{texts: []string{"name", "employee_name", email}, owner: customers})
+	w.search(p.Search, sc, "person", searched{texts: []string{"name", "employee_name", personEmail}, owner: customers})
 	return list(ctx, s, "list people", scanPerson, personColumns, "person", w, p)
 }
 

@@ -32,7 +32,10 @@ export const pages = Object.entries({
   ],
   [t('Phone system')]: [
     { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
-    { name: 'users', title: t('SIP users'), icon: 'call', roles: all, module: () => import('./views/users.js') },
+    { name: 'users', title: t('SIP users'), icon: 'call', roles: ['readonly', 'operator'], module: () => import('./views/users.js') },
+    { name: 'employees', title: t('Employees'), icon: 'people', roles: ['customer'], module: () => import('./views/employees/index.js') },
+    { name: 'users', title: t('Employees'), parent: 'employees', roles: ['customer'], module: () => import('./views/employees/moved.js') },
+    { name: 'people', title: t('Employees'), parent: 'employees', roles: ['customer'], module: () => import('./views/employees/moved.js') },
     { name: 'voicemail', title: t('Voice mail'), parent: 'users', roles: all, module: () => import('./views/voicemail.js') },
     { name: 'callbacks', title: t('Callbacks'), parent: 'users', roles: all, module: () => import('./views/callbacks.js') },
     { name: 'office', title: t('Office settings'), parent: 'users', roles: all, module: () => import('./views/office.js') },
@@ -67,7 +70,7 @@ export const pages = Object.entries({
   [t('Administration')]: [
     { name: 'webhooks', title: t('Webhooks'), icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
     { name: 'tokens', title: 'API tokens', icon: 'token', roles: operator, module: () => import('./views/tokens.js') },
-    { name: 'people', title: t('People'), icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+    { name: 'people', title: 'People', icon: 'people', roles: operator, module: () => import('./views/people.js') },
     { name: 'personal-data', title: t('Personal data'), icon: 'lock', roles: ['customer', 'operator'], module: () => import('./views/personaldata.js') },
     { name: 'retention', title: t('Retention'), icon: 'hourglass', roles: all, module: () => import('./views/retention.js') },
     { name: 'branding', title: t('Branding'), icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },

@@ -20,6 +20,10 @@ export const refusals = {
   // Numbers, groups and opening hours
 
   // Employees
+  'role-needs-email': () => t('This role needs an e-mail address to sign in with.'),
+  'manager-phone-upgrade': () => t('The system is being upgraded. Until that is done, this role cannot have an extension.'),
+  'lamp-key-unknown': v => t('{key} is neither an extension nor a feature code.', v),
+  'pbx-with-devices': () => t('A PBX cannot have devices. Remove them first.'),
 
   // Rooms
 

@@ -4,27 +4,29 @@ import { edit, get, path } from '../api.js';
 import { inputsOf } from '../catalogue.js';
 import { h, table } from '../dom.js';
 import { editObject } from '../editor.js';
+import { FieldError } from '../fielderrors.js';
 import { changed, lines } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
+import { t } from '../i18n.js';
 import { tables } from '../tables.js';
-import { localName } from '../usernames.js';
+import { displayName } from '../usernames.js';
 
 /** @typedef {Record<string, string>} SpeedDials destinations by their digits */
 
 const inputs = inputsOf('forwarding');
 
-export const conditions = tables.forwarding.filter(i => i.section === 'destinations').map(i => [i.path, i.label]);
+export const conditions = tables.forwarding.filter(i => i.section === 'destinations').map(i => [i.path, t(i.label)]);
 
-/** @param {string} username */
-export async function changeForwarding(username) {
-  const address = path('sip-users', username, 'forwarding'), old = await get(address);
-  const advice = 'Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.';
+/** @param {{username: string, name?: string}} user */
+export async function changeForwarding(user) {
+  const address = path('sip-users', user.username, 'forwarding'), old = await get(address);
+  const advice = t('Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.');
   const fields = [
     { draw: () => h('p', null, advice), read: () => ({}) }, ...inputs.section('destinations'), ...inputs.section('settings'),
   ];
   // Only the changes are sent, because the user may dial a code while the dialog is open.
-  const title = `Forwarding of ${localName(username)}`;
-  if (await editObject(title, fields, old, values => edit(address, changed(old, values) ?? {}))) toast('Saved.');
+  const title = t('Forwarding of {name}', { name: displayName(user) });
+  if (await editObject(title, fields, old, values => edit(address, changed(old, values) ?? {}))) toast(t('Saved.'));
 }
 
 /**
@@ -36,7 +38,7 @@ function speedDialChanges(old, text) {
   const wanted = Object.fromEntries(Object.keys(old).map(digits => [digits, '']));
   for (const line of text.split('\n').map(one => one.trim()).filter(Boolean)) {
     const [, digits, destination] = line.match(/^(\d+)\s*=\s*(.+)$/) ?? [];
-    if (!digits) throw new Error(`Write “${line}” like 1 = +49 89 123450.`);
+    if (!digits) throw new FieldError('speedDials', t('Write “{line}” like 1 = +49 89 123450.', { line }));
     wanted[digits] = destination;
   }
   return changed(old, wanted) ?? {};
@@ -51,13 +53,14 @@ export async function changeSpeedDials(title, address) {
   /** @type {SpeedDials} */
   const old = (await get(address)).speedDials;
   const text = Object.entries(old).map(([digits, destination]) => `${digits} = ${destination}`).join('\n');
-  const input = lines('Speed dials', 'speedDials', text, { rows: 10, says: 'One in each line, such as 1 = +49 89 123450, or 2 = 102.' });
+  const input = lines(t('Speed dials'), 'speedDials', text,
+    { rows: 10, says: t('One in each line, such as 1 = +49 89 123450, or 2 = 102.') });
   const save = (/** @type {FormData} */ form) => edit(address, { speedDials: speedDialChanges(old, String(form.get('speedDials'))) });
-  if (await dialog(title, input, 'Save', false, save)) toast('Saved.');
+  if (await dialog(title, input, t('Save'), false, save)) toast(t('Saved.'));
 }
 
 /** @param {SpeedDials} speedDials */
 export const speedDialTable = speedDials => table('', [
-  ['Digits', (/** @type {string[]} */ entry) => entry[0]],
-  ['Destination', (/** @type {string[]} */ entry) => entry[1]],
-], Object.entries(speedDials), 'There are none.');
+  [t('Digits'), (/** @type {string[]} */ entry) => entry[0]],
+  [t('Destination'), (/** @type {string[]} */ entry) => entry[1]],
+], Object.entries(speedDials), t('There are none.'));

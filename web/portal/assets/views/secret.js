@@ -1,5 +1,6 @@
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
+import { t } from '../i18n.js';
 import { copy } from '../parts.js';
 
 /**
@@ -10,7 +11,7 @@ import { copy } from '../parts.js';
  * @param {unknown} [picture] of the secret
  */
 export const showSecret = (title, use, secret, picture) => dialog(title, [
-  h('p', null, use, ' Copy it now: it cannot be shown again.'),
+  h('p', null, use, ' ', t('Copy it now: it cannot be shown again.')),
   picture,
-  h('p', { class: 'secret' }, h('code', null, secret), copy(secret, 'the secret')),
-], 'Done');
+  h('p', { class: 'secret' }, h('code', null, secret), copy(secret, t('Copy the secret'))),
+], t('Done'));

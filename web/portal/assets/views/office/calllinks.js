@@ -5,6 +5,7 @@ import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
 import { button, h, table } from '../../dom.js';
 import { editObject, filled, text } from '../../editor.js';
+import { t } from '../../i18n.js';
 import { day } from '../../words.js';
 import { showOnce } from './secrets.js';
 
@@ -14,7 +15,7 @@ const inputs = inputsOf('call-links');
 
 const fields = [
   ...inputs.section('callee'),
-  text('Expires on', 'until', { type: 'date', says: 'Empty: in a year, which is the latest.' }),
+  text(t('Expires on'), 'until', { type: 'date', says: t('Empty: in a year, which is the latest.') }),
   ...inputs.section('limits'),
 ];
 
@@ -26,36 +27,38 @@ export async function createCallLink(owner, initial = {}) {
   const customer = owner.customerId ?? me.customerId ?? (await get(path('accounts', owner.accountId))).customerId;
   const create = (/** @type {import('../../editor.js').Values} */ { until, ...values }) =>
     post(path('customers', customer, 'call-links'), filled({ ...values, until: until && new Date(until + 'T00:00').toISOString() }));
-  const made = await editObject('New call link', fields, initial, create, 'Create link');
+  const made = await editObject(t('New call link'), fields, initial, create, t('Create link'));
   if (!made) return;
-  await showOnce('Call link', `Anyone with this link can call ${made.to} until ${day(made.until)}. Copy it now: it is shown only once.`,
-    [['Link', made.url ?? location.origin + made.path]]);
+  const advice = t('Anyone with this link can call {name} until {day}.', { name: made.to, day: day(made.until) }) + ' ' +
+    t('Copy it now: it is shown only once.');
+  await showOnce(t('Call link'), advice, [[t('Link'), made.url ?? location.origin + made.path]]);
 }
 
 /** @type {(customer: string, link: CallLink) => Promise<void>} */
 async function revokeCallLink(customer, { id, to, name }) {
-  if (!await ask(`Revoke the link to ${name ?? to}?`, 'It stops working. Active calls continue.', 'Revoke', true)) return;
+  const question = t('Revoke the link to {name}?', { name: name ?? to });
+  if (!await ask(question, t('It stops working. Active calls continue.'), t('Revoke'), true)) return;
   await remove(path('customers', customer, 'call-links', id));
-  toast('Revoked the call link.');
+  toast(t('Revoked the call link.'));
 }
 
 /** @type {(customer: string, links: CallLink[]) => unknown} */
 export function callLinkTable(customer, links) {
   /** @type {import('../../listing.js').Column<CallLink>[]} */
   const columns = [
-    ['Calls go to', l => l.to],
-    ['Name', l => l.name],
-    ['Calls at once', l => l.maxCalls || 'No limit'],
-    ['Per address', l => l.maxCallsPerAddress || 'No limit'],
-    ['Expires', l => day(l.until)],
-    ['', l => h('div', { class: 'actions end' }, button('Revoke', () => revokeCallLink(customer, l)))],
+    [t('Calls go to'), l => l.to],
+    [t('Name'), l => l.name],
+    [t('Calls at once'), l => l.maxCalls || t('No limit')],
+    [t('Per address'), l => l.maxCallsPerAddress || t('No limit')],
+    [t('Expires'), l => day(l.until)],
+    ['', l => h('div', { class: 'actions end' }, button(t('Revoke'), () => revokeCallLink(customer, l)))],
   ];
   return links.length > 0 && table('', columns, links, '');
 }
 
 /** @param {string} customer its id */
 export async function revokeCallLinks(customer) {
-  if (!await ask('Revoke all call links?', 'Every link stops working. Active calls continue.', 'Revoke', true)) return;
+  if (!await ask(t('Revoke all call links?'), t('Every link stops working. Active calls continue.'), t('Revoke'), true)) return;
   await remove(path('customers', customer, 'call-links'));
-  toast('Revoked all call links.');
+  toast(t('Revoked all call links.'));
 }

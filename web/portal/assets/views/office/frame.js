@@ -3,6 +3,7 @@
 import { get, me, path } from '../../api.js';
 import { h } from '../../dom.js';
 import { editObject, picker } from '../../editor.js';
+import { t } from '../../i18n.js';
 import { query } from '../../listing.js';
 import { link } from '../../parts.js';
 import { localName } from '../../usernames.js';
@@ -12,12 +13,16 @@ import { localName } from '../../usernames.js';
 /** @typedef {[page: string, title: string][]} Tabs */
 
 /** @type {Tabs} */
-export const officeTabs = [['users', 'SIP users'], ['voicemail', 'Voice mail'], ['callbacks', 'Callbacks'], ['office', 'Office settings']];
+export const officeTabs = [
+  ['users', t('SIP users')], ['voicemail', t('Voice mail')], ['callbacks', t('Callbacks')], ['office', t('Office settings')],
+];
 
 /** @type {Tabs} */
-export const groupTabs = [['groups', 'Groups'], ['queues', 'Wallboard']];
+export const groupTabs = [['groups', t('Groups')], ['queues', t('Wallboard')]];
 
 export const mayChange = () => me.role !== 'readonly';
+
+export const isManager = () => me.role === 'customer';
 
 export const isOperator = () => me.role === 'operator';
 
@@ -40,8 +45,9 @@ export const pageOf = (page, customer) => customer ? path(page, 'of', customer.i
  * @param {string} current
  * @param {Customer} [customer]
  */
-export const tabs = (list, current, customer) => h('nav', { class: 'views', 'aria-label': 'Related pages' },
-  list.map(([page, title]) => link(pageOf(page, customer), title, { 'aria-current': page === current && 'page' })));
+export const tabs = (list, current, customer) => h('nav', { class: 'views', 'aria-label': t('Related pages') },
+  list.map(tab => tab[0] === 'users' && isManager() ? ['employees', t('Employees')] : tab)
+    .map(([page, title]) => link(pageOf(page, customer), title, { 'aria-current': page === current && 'page' })));
 
 /** @type {(to: string, title: string) => unknown} */
 export const backTo = (to, title) => h('p', null, link(to, `← ${title}`));
@@ -76,7 +82,7 @@ export async function chooseCustomer(page) {
  * @param {import('../../editor.js').Attributes} attributes
  */
 export const accountField = (customer, attributes) =>
-  picker('Account', 'account', { path: '/accounts', filters: { customer } }, { required: true, ...attributes });
+  picker(t('Account'), 'account', { path: '/accounts', filters: { customer } }, { required: true, ...attributes });
 
 /**
  * onlyAccount returns the name of the account if there is no choice, and otherwise ''.

@@ -2,6 +2,7 @@
 
 import { dialog } from '../../dialogs.js';
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { addressRows } from '../../usernames.js';
 
 /**
@@ -9,13 +10,13 @@ import { addressRows } from '../../usernames.js';
  * @param {string} label
  * @param {HTMLElement} value
  */
-const copyButton = (label, value) => button('Copy', async (/** @type {{target: HTMLElement}} */ { target }) => {
+const copyButton = (label, value) => button(t('Copy'), async (/** @type {{target: HTMLElement}} */ { target }) => {
   getSelection()?.selectAllChildren(value);
   if (navigator.clipboard) await navigator.clipboard.writeText(value.innerText);
   else document.execCommand('copy');
-  target.textContent = 'Copied';
+  target.textContent = t('Copied');
   return false;
-}, { class: 'plain', 'aria-label': `Copy: ${label}` });
+}, { class: 'plain', 'aria-label': t('Copy: {label}', { label }) });
 
 /**
  * @param {string} title
@@ -27,10 +28,10 @@ export function showOnce(title, advice, values) {
     const value = h('code', { 'data-label': label }, text);
     return h('div', null, h('dt', null, label), h('dd', null, value, copyButton(label, value)));
   });
-  return dialog(title, [h('p', null, advice), h('dl', { class: 'shown-once' }, rows)], 'Done');
+  return dialog(title, [h('p', null, advice), h('dl', { class: 'shown-once' }, rows)], t('Done'));
 }
 
 /** @param {{server: string, username: string, domain?: string, password: string}} settings */
-export const showPhoneSettings = settings => showOnce('Phone settings',
-  'Enter these in the desk phone or softphone now. The password is not shown again.',
-  [...addressRows(settings), ['Password', settings.password]]);
+export const showPhoneSettings = settings => showOnce(t('Phone settings'),
+  t('Enter these in the desk phone or softphone now. The password is not shown again.'),
+  [...addressRows(settings), [t('Password'), settings.password]]);

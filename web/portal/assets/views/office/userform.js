@@ -5,9 +5,10 @@ import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
 import { editObject, filled, picker, removeObject, section, select } from '../../editor.js';
 import { changed } from '../../forms.js';
+import { t } from '../../i18n.js';
 import { displayName } from '../../usernames.js';
 import { telephone } from '../../words.js';
-import { accountField, isOperator, onlyAccount } from './frame.js';
+import { accountField, isManager, isOperator, onlyAccount } from './frame.js';
 import { showPhoneSettings } from './secrets.js';
 
 /**
@@ -43,15 +44,19 @@ export const userPage = ({ username, realm }) => path('users', 'show', username,
 
 const inputs = inputsOf('sip-users');
 const nameField = inputs.one('name');
-const extensionField = inputs.one('extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}' });
-const payerHint = { says: 'It pays for the user’s calls.' };
+const payerHint = { says: t('It pays for the user’s calls.') };
 
-const pbxSection = () => section('PBX', ...inputs.section('pbx'));
+/** @param {import('../../editor.js').Attributes} [attributes] */
+export const extensionField = attributes =>
+  inputs.one('extension', { inputmode: 'numeric', pattern: ' *[0-9]{1,6} *', title: t('Enter up to six digits.'), ...attributes });
+
+const pbxSection = () => section(t('PBX'), ...inputs.section('pbx'));
 
 const rareFields = () => [
-  picker('Caller ID', 'number', { path: '/numbers', name: n => telephone(n.number) },
-    { says: 'One of the customer’s access numbers. Empty: the account’s caller ID.' }),
-  select('Unanswered calls go to voice mail', 'voiceMail', [['default', 'As in the office settings'], ['on', 'Yes'], ['off', 'No']]),
+  picker(t('Caller ID'), 'number', { path: '/numbers', name: n => telephone(n.number) },
+    { says: t('One of the customer’s access numbers. Empty: the account’s caller ID.') }),
+  select(t('Unanswered calls go to voice mail'), 'voiceMail',
+    [['default', t('As in the office settings')], ['on', t('Yes')], ['off', t('No')]]),
   inputs.one('email', { type: 'email' }),
   ...inputs.section('more'),
 ];
@@ -59,14 +64,15 @@ const rareFields = () => [
 /** @param {import('./frame.js').Customer} [customer] */
 export async function addUser(customer) {
   const says = isOperator() ? 'The phone signs in with it. It is unique among all customers, or in its customer’s SIP domain.'
-    : 'Such as ann. Unless you have your own SIP domain, a suffix is added that makes it unique.';
+    : t('Such as ann. Unless you have your own SIP domain, a suffix is added that makes it unique.');
   const fields = [
     nameField, inputs.one('username', { autocapitalize: 'none', autocomplete: 'off', says }),
-    extensionField, accountField(customer?.id, payerHint), ...inputs.section('settings'), section('More settings', ...rareFields()),
-    pbxSection(),
+    extensionField(), accountField(customer?.id, payerHint), ...inputs.section('settings'),
+    section(t('More settings'), ...rareFields()), pbxSection(),
   ];
   const initial = { account: await onlyAccount(customer?.id), callsOut: true };
-  const settings = await editObject('New SIP user', fields, initial, values => post('/sip-users', filled(values)), 'Add user');
+  const title = isManager() ? t('New phone or PBX') : 'New SIP user';
+  const settings = await editObject(title, fields, initial, values => post('/sip-users', filled(values)), t('Add user'));
   if (settings) await showPhoneSettings(settings);
 }
 
@@ -74,16 +80,17 @@ export async function addUser(customer) {
 export async function editUser(user) {
   const signIn = section('Account and sign-in', accountField(undefined, payerHint), inputs.one('username'),
     inputs.one('password', { minlength: 8, maxlength: undefined })); // a browser would silently truncate a pasted password
-  const fields = [nameField, extensionField, ...inputs.section('settings'), ...rareFields(), pbxSection(), isOperator() && signIn];
+  const identity = isManager() ? [] : [nameField, extensionField()]; // a manager changes them for the whole employee
+  const fields = [...identity, ...inputs.section('settings'), ...rareFields(), pbxSection(), isOperator() && signIn];
   const old = {
     name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '',
     pbx: false, pbxAddress: '', pbxSecondAddress: '', pbxTrustUdp: false, pbxChannels: 0, pbxFallback: '',
     ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
   };
-  const saved = await editObject(`Edit ${displayName(user)}`, fields, old,
+  const saved = await editObject(t('Edit {name}', { name: displayName(user) }), fields, old,
     values => edit(userPath(user), changed(old, values) ?? {}));
   if (!saved) return false;
-  toast('Saved.');
+  toast(t('Saved.'));
   if (saved.username === user.username || !location.hash.startsWith('#/users/show/')) return true;
   location.hash = userPage(saved);
   return false;
@@ -91,9 +98,9 @@ export async function editUser(user) {
 
 /** @param {User} user */
 export async function resetPassword(user) {
-  const question = `Reset the password of ${displayName(user)}?`;
-  const consequence = 'The user’s phones stop working until they have the new one. Its devices keep working until you remove them.';
-  if (!await ask(question, consequence, 'Reset password', true)) return;
+  const question = t('Reset the SIP password of {name}?', { name: displayName(user) });
+  const consequence = t('The user’s phones stop working until they have the new one. Its devices keep working until you remove them.');
+  if (!await ask(question, consequence, t('Reset password'), true)) return;
   await showPhoneSettings(await post(userPath(user, 'password')));
 }
 
