@@ -65,6 +65,7 @@ func New(c backend.Config) http.Handler {
 	} {
 		register(s)
 	}
+	problem.Describe(s.Huma.OpenAPI().Components.Schemas)
 	return router
 }
 

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing/rating"
+	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-
-	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // An outbound call is a stay too: first of the call alone, then of the called party in a conference, with the call as its voice call. So
@@ -21,8 +21,8 @@ import (
 // Refusals of outbound calls. Others are ErrBlocked, store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay and
 // store.ErrAccountFull.
 var (
-	ErrNotCallable  = errors.New("the account may not call this number")
-	ErrTooExpensive = errors.New("the price per minute to this number exceeds the account's limit")
+	ErrNotCallable  = refusal.Mark(errors.New("the account may not call this number"), "", "not-callable")
+	ErrTooExpensive = refusal.Mark(errors.New("the price per minute to this number exceeds the account's limit"), "", "not-callable")
 )
 
 // AuthorizeCall authorizes an outbound call to the number p.Caller with the caller ID p.Called, and reserves the first share.

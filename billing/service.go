@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing/lease"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -20,7 +21,7 @@ import (
 var (
 	ErrUnknownNumber = errors.New("unknown number")
 	ErrNotAllowed    = errors.New("the account may not use this access number")
-	ErrBlocked       = errors.New("the account is blocked")
+	ErrBlocked       = refusal.Mark(errors.New("the account is blocked"), "", "account-blocked")
 )
 
 // Store is the part of the database that billing reads and writes.

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Action is the function of an in-call key. A key is one to three DTMF digits, such as *6.
@@ -98,8 +100,9 @@ func ValidateNewKeys(m map[string]Action) error {
 	for _, key := range slices.Sorted(maps.Keys(m)) {
 		for n := 1; n < len(key); n++ {
 			if m[key[:n]] != ActionUnassigned {
-				return invalid("key", key,
-					fmt.Sprintf("%s begins it and acts at once, so nobody could press %s; give one of the two another key", key[:n], key))
+				return refusal.Mark(invalid("key", key,
+					fmt.Sprintf("%s begins it and acts at once, so nobody could press %s; give one of the two another key", key[:n], key)),
+					"keys."+key, "key-prefix", "key", key, "prefix", key[:n])
 			}
 		}
 	}
@@ -109,7 +112,7 @@ func ValidateNewKeys(m map[string]Action) error {
 func keys(m map[string]Action) error {
 	for key, action := range m {
 		if key == "" || len(key) > 3 || strings.Trim(key, "0123456789*#") != "" {
-			return invalid("key", key, "it must be 1 to 3 of 0-9, * and #")
+			return refusal.Mark(invalid("key", key, "it must be 1 to 3 of 0-9, * and #"), "keys."+key, "keys", "max", 3)
 		}
 		if !slices.ContainsFunc(KeyActions(), func(a KeyAction) bool { return a.Action == action }) {
 			return invalid("action of key "+key, action, "see the list of actions in the documentation of rooms")

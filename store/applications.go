@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Applications stores customers' call control applications.
@@ -72,7 +74,7 @@ const (
 
 func (p Program) Validate() error {
 	if p.URL+p.Script == "" {
-		return invalid("application", p.Name, "give it a URL or a script")
+		return refusal.Mark(invalid("application", p.Name, "give it a URL or a script"), "url", "required")
 	}
 	if len(p.Script) > MaxScript {
 		return invalid("script of the application", p.Name, fmt.Sprintf("it has %d bytes; write at most %d", len(p.Script), MaxScript))
@@ -104,7 +106,8 @@ func (p Program) Validate() error {
 func ValidateProgramURL(address string) error {
 	u, err := url.Parse(address)
 	if address != "" && (err != nil || !slices.Contains([]string{"https", "http", "wss", "ws"}, u.Scheme) || u.Hostname() == "" || len(address) > maxURL) {
-		return invalid("URL", address, fmt.Sprintf("write https://HOST/PATH or wss://HOST/PATH, in at most %d bytes", maxURL))
+		return refusal.Mark(invalid("URL", address, fmt.Sprintf("write https://HOST/PATH or wss://HOST/PATH, in at most %d bytes", maxURL)),
+			"", "url")
 	}
 	return nil
 }

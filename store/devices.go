@@ -179,11 +179,12 @@ func (u SIPUser) validateDevices() error {
 			"a PBX cannot have devices, which would get all its calls; give them a user of their own"), "pbx", "pbx-with-devices")
 	}
 	if len(list) > MaxDevices {
-		return fmt.Errorf("%w: a SIP user has at most %d devices; remove one", ErrConflict, MaxDevices)
+		return refusal.Mark(fmt.Errorf("%w: a SIP user has at most %d devices; remove one", ErrConflict, MaxDevices),
+			"", "limit", "max", MaxDevices)
 	}
 	for i, d := range list {
 		if slices.ContainsFunc(list[:i], func(other Device) bool { return strings.EqualFold(other.Name, d.Name) }) {
-			return fmt.Errorf("%w: the user has a device named %q; choose another name", ErrConflict, d.Name)
+			return refusal.Mark(fmt.Errorf("%w: the user has a device named %q; choose another name", ErrConflict, d.Name), "name", "taken")
 		}
 		if err := d.validate(); err != nil {
 			return err
@@ -199,16 +200,20 @@ func (d Device) validate() error {
 	case !slices.Contains([]Vendor{Yealink, Snom, Grandstream, Linphone}, d.Vendor):
 		return invalid("vendor", d.Vendor, "write yealink, snom, grandstream or linphone")
 	case zoneErr != nil:
-		return invalid("time zone", d.TimeZone, "write a name such as Europe/Berlin")
+		return refusal.Mark(invalid("time zone", d.TimeZone, "write a name such as Europe/Berlin"), "timeZone", "time-zone")
 	case d.Vendor == Linphone && (d.TimeZone != "" || len(d.Keys) > 0):
-		return invalid("device", d.Name, "Linphone has no lamp keys, and uses its system's time zone; leave both out")
+		return refusal.Mark(invalid("device", d.Name, "Linphone has no lamp keys, and uses its system's time zone; leave both out"),
+			"vendor", "linphone")
 	case len(d.Keys) > MaxLampKeys:
-		return invalid("device", d.Name, fmt.Sprintf("write at most %d lamp keys", MaxLampKeys))
+		return refusal.Mark(invalid("device", d.Name, fmt.Sprintf("write at most %d lamp keys", MaxLampKeys)),
+			"keys", "max-items", "max", MaxLampKeys)
 	}
 	for _, k := range d.Keys {
 		if !lampTarget.MatchString(k.Target) || utf8.RuneCountInString(k.Label) > MaxDisplayName {
-			return invalid("lamp key", k.Target, fmt.Sprintf(
-				"write an extension or a feature code, and optionally a label of up to %d characters, such as 102 or *701=Park 1", MaxDisplayName))
+			return refusal.Mark(
+				invalid("lamp key", k.Target, fmt.Sprintf(
+					"write an extension or a feature code, and optionally a label of up to %d characters, such as 102 or *701=Park 1", MaxDisplayName)),
+				"keys", "lamp-key")
 		}
 	}
 	return clean("device name", d.Name)

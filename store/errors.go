@@ -1,6 +1,10 @@
 package store
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
+)
 
 // The errors that callers tell apart with errors.Is. Implementations wrap them
 // with what was being done.
@@ -16,7 +20,7 @@ var (
 	ErrStaleEpoch = errors.New("stale epoch")
 	// ErrInsufficientFunds: balance plus credit limit, less what is reserved,
 	// does not cover the amount.
-	ErrInsufficientFunds = errors.New("insufficient funds")
+	ErrInsufficientFunds = refusal.Mark(errors.New("insufficient funds"), "", "no-funds")
 	// ErrCallsAtOnce: the account has reached its limit of concurrent outbound calls.
 	ErrCallsAtOnce = errors.New("the account has reached its limit of concurrent outbound calls")
 	// ErrCallsADay: the account has reached its daily spending limit for outbound calls.
@@ -26,13 +30,13 @@ var (
 	// ErrClosed: the participant, reservation or conference has already ended.
 	ErrClosed = errors.New("already ended")
 	// ErrVersion: the row was changed since it was read (optimistic lock).
-	ErrVersion = errors.New("modified concurrently by someone else")
+	ErrVersion = refusal.Mark(errors.New("modified concurrently by someone else"), "", "changed-meanwhile")
 	// ErrNoFreeCode: no unused access code was found in the code space; use
 	// longer codes.
 	ErrNoFreeCode = errors.New("no free access code")
 	// ErrRandomOnly: a customer hit upon too many codes of others, and gets random ones for some
 	// time; the text says until when.
-	ErrRandomOnly = errors.New("only random access codes")
+	ErrRandomOnly = refusal.Mark(errors.New("only random access codes"), "", "random-codes-only")
 	// ErrInvalid: a value cannot be stored. The text names the field, the value and the fix. Retrying does not help.
 	ErrInvalid = errors.New("invalid")
 	// ErrSchema: the database schema is missing, or too old for this release; Migrate fixes that.

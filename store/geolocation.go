@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Coordinates are a point in degrees (WGS 84). The zero value means that it is unknown: devices without a fix report that point.
@@ -26,7 +28,8 @@ func (c Coordinates) String() string {
 
 func (c Coordinates) validate() error {
 	if !c.IsValid() {
-		return invalid("coordinates", c, "write the latitude from -90 to 90, and then the longitude from -180 to 180")
+		return refusal.Mark(invalid("coordinates", c, "write the latitude from -90 to 90, and then the longitude from -180 to 180"),
+			"coordinates", "coordinates")
 	}
 	return nil
 }
@@ -53,7 +56,8 @@ func (ids CarrierIDs) validate() error {
 	case strings.HasPrefix(strings.ToLower(ids.Location), "cid:"):
 		return invalid("location id", fmt.Sprintf("%.40s", ids.Location), "a cid: URI names a part of one message; copy the carrier's id or URI")
 	case !endpointID.MatchString(ids.Endpoint):
-		return invalid("endpoint id", fmt.Sprintf("%.40s", ids.Endpoint), "copy the carrier's id, of up to 64 letters, digits and . _ ~ + -")
+		return refusal.Mark(invalid("endpoint id",
+			fmt.Sprintf("%.40s", ids.Endpoint), "copy the carrier's id, of up to 64 letters, digits and . _ ~ + -"), "locationId", "required")
 	case ids.Endpoint != "" && ids.Location == "":
 		return invalid("endpoint id", ids.Endpoint, "give the location id too")
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Group is a ring group, a queue, opening hours or a menu of a customer. The JSON of GroupSettings is the stored format.
@@ -92,13 +94,17 @@ func (g Group) Validate() error {
 	case !slices.Contains([]Strategy{RingAll, RingInOrder, RingLongestIdle}, g.Strategy):
 		return invalid("strategy", g.Strategy, "write all, order or longest-idle")
 	case len(g.Members) > MaxGroupMembers:
-		return invalid("number of members", len(g.Members), fmt.Sprintf("a group has at most %d", MaxGroupMembers))
+		return refusal.Mark(invalid("number of members", len(g.Members), fmt.Sprintf("a group has at most %d", MaxGroupMembers)),
+			"members", "max-items", "max", MaxGroupMembers)
 	case g.MaxWaiting < 0 || g.MaxWaiting > MaxQueueWaiting:
-		return invalid("limit of waiting callers", g.MaxWaiting, fmt.Sprintf("write a number up to %d", MaxQueueWaiting))
+		return refusal.Mark(invalid("limit of waiting callers", g.MaxWaiting, fmt.Sprintf("write a number up to %d", MaxQueueWaiting)),
+			"maxWaiting", "maximum", "max", MaxQueueWaiting)
 	case len(g.Name) > MaxDisplayName || strings.Trim(g.Name, "0123456789+*#") == "":
-		return invalid("group name", g.Name, fmt.Sprintf("write up to %d characters, with at least one letter", MaxDisplayName))
+		return refusal.Mark(invalid("group name", g.Name,
+			fmt.Sprintf("write up to %d characters, with at least one letter", MaxDisplayName)), "", "group-name", "max", MaxDisplayName)
 	case strings.ContainsAny(g.Name, "*#:;@"):
-		return invalid("group name", g.Name, "leave out * # : ; and @, which have a meaning in feature codes and SIP addresses")
+		return refusal.Mark(invalid("group name", g.Name,
+			"leave out * # : ; and @, which have a meaning in feature codes and SIP addresses"), "", "group-name", "max", MaxDisplayName)
 	}
 	for field, to := range g.Destinations() {
 		if err := ValidateDestination(field, to); err != nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/week"
 )
 
@@ -62,7 +63,8 @@ func (h OpeningHours) validate() error {
 	_, err := week.Zone(h.Zone)
 	switch {
 	case err != nil || h.Zone != "UTC" && !strings.Contains(h.Zone, "/"): // EST knows no daylight saving
-		return invalid("time zone", h.Zone, "write the office's region and city, such as Europe/Berlin or America/New_York")
+		return refusal.Mark(invalid("time zone", h.Zone, "write the office's region and city, such as Europe/Berlin or America/New_York"),
+			"hours.zone", "time-zone")
 	case len(h.Times) > MaxOpeningTimes:
 		return invalid("number of opening times", len(h.Times), fmt.Sprintf("keep at most %d", MaxOpeningTimes))
 	case len(h.Holidays) > MaxHolidays:

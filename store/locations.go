@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
@@ -110,12 +111,13 @@ func (s EmergencySettings) validate() error {
 	}
 	switch {
 	case len(s.FrontDesk) > maxFrontDesk:
-		return invalid("front desk", len(s.FrontDesk), fmt.Sprintf("name at most %d users", maxFrontDesk))
+		return refusal.Mark(invalid("front desk", len(s.FrontDesk), fmt.Sprintf("name at most %d users", maxFrontDesk)),
+			"emergency.frontDesk", "max-items", "max", maxFrontDesk)
 	case len(s.Locations) > MaxLocations || rules > maxLocationRules:
 		fix := fmt.Sprintf("keep at most %d, with %d users and networks in all", MaxLocations, maxLocationRules)
 		return invalid("locations", len(s.Locations), fix)
 	case defaults > 1:
-		return invalid("default locations", defaults, "mark only one")
+		return refusal.Mark(invalid("default locations", defaults, "mark only one"), "default", "one-default")
 	}
 	return nil
 }
@@ -135,7 +137,7 @@ func (a CivicAddress) validate() error {
 
 func knownRegion(r telephone.Region) error {
 	if r.Code() == "" {
-		return invalid("country", r, "write its two letters (ISO 3166-1), such as DE or US")
+		return refusal.Mark(invalid("country", r, "write its two letters (ISO 3166-1), such as DE or US"), "country", "country")
 	}
 	return nil
 }

@@ -7,6 +7,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // CleanName normalizes a name for storage, so that names that look alike are equal. It applies NFC, trims spaces, drops the invisible
@@ -25,7 +27,7 @@ func CleanName(name string) (string, error) {
 				continue
 			}
 		case unicode.IsControl(letter):
-			return "", invalid("name", name, "it has a control character; leave it out")
+			return "", refusal.Mark(invalid("name", name, "it has a control character; leave it out"), "", "format")
 		case invisible(letter) && !(joins(letter) && joined(last)):
 			continue
 		}

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Offices stores the phone system of each customer.
@@ -128,7 +130,8 @@ func (o Office) Validate() error {
 		return err
 	}
 	if len(o.SpeedDials) > MaxSpeedDials {
-		return invalid("speed dials", len(o.SpeedDials), fmt.Sprintf("keep at most %d", MaxSpeedDials))
+		return refusal.Mark(invalid("speed dials", len(o.SpeedDials), fmt.Sprintf("keep at most %d", MaxSpeedDials)),
+			"speedDials", "max-items", "max", MaxSpeedDials)
 	}
 	for _, key := range slices.Sorted(maps.Keys(o.SpeedDials)) {
 		if err := ValidateSpeedDial(key, o.SpeedDials[key]); err != nil {
@@ -148,13 +151,14 @@ func (o Office) validateCodes() error {
 		case !known:
 			return invalid("feature", f, "write one of "+featureNames())
 		case len(code) > maxFeatureCode || strings.Trim(code, "0123456789*#") != "":
-			return invalid(field, code, fmt.Sprintf("write up to %d of the keys 0 to 9, * and #", maxFeatureCode))
+			return refusal.Mark(invalid(field, code, fmt.Sprintf("write up to %d of the keys 0 to 9, * and #", maxFeatureCode)),
+				"", "keys", "max", maxFeatureCode)
 		case code != "" && code[0] != '*' && code[0] != '#' && (takesText || strings.ContainsAny(code, "*#")):
-			return invalid(field, code, "begin it with * or #, so that it hides no telephone number")
+			return refusal.Mark(invalid(field, code, "begin it with * or #, so that it hides no telephone number"), "", "feature-code-start")
 		}
 		for _, other := range FeatureCodes {
 			if taken, _ := o.Code(other.Feature); code != "" && taken == code && other.Feature != f {
-				return invalid(field, code, "it is also the code of "+string(other.Feature)+"; change one of them")
+				return refusal.Mark(invalid(field, code, "it is also the code of "+string(other.Feature)+"; change one of them"), "", "taken")
 			}
 		}
 	}
@@ -172,7 +176,7 @@ func featureNames() string {
 // ValidateSpeedDial checks one entry of a list of speed dials.
 func ValidateSpeedDial(key, destination string) error {
 	if key == "" || len(key) > 3 || strings.Trim(key, "0123456789") != "" {
-		return invalid("speed dial", key, "write one to three digits")
+		return refusal.Mark(invalid("speed dial", key, "write one to three digits"), "speedDials", "speed-dial")
 	}
 	return ValidateDestination("destination of speed dial "+key, destination)
 }
@@ -180,7 +184,8 @@ func ValidateSpeedDial(key, destination string) error {
 // ValidateDestination checks the form of a number, an extension or a name that is stored to be dialled later.
 func ValidateDestination(field, text string) error {
 	if len(text) > MaxDestination {
-		return invalid(field, text[:32]+"…", fmt.Sprintf("write at most %d characters", MaxDestination))
+		return refusal.Mark(invalid(field, text[:32]+"…", fmt.Sprintf("write at most %d characters", MaxDestination)),
+			"", "max-length", "max", MaxDestination)
 	}
 	return cmp.Or(needed(field, text), clean(field, text))
 }
@@ -188,14 +193,15 @@ func ValidateDestination(field, text string) error {
 // optionalSeconds checks a duration that is 0 for its default.
 func optionalSeconds(field string, d, most time.Duration) error {
 	if d > most {
-		return invalid(field, d, fmt.Sprintf("it must be at most %v", most))
+		return refusal.Mark(invalid(field, d, fmt.Sprintf("it must be at most %v", most)), "", "max-seconds", "max", int(most.Seconds()))
 	}
 	return wholeSeconds(field, d, 0)
 }
 
 func validateExtension(extension string) error {
 	if len(extension) > MaxExtension || strings.Trim(extension, "0123456789") != "" {
-		return invalid("extension", extension, fmt.Sprintf("write up to %d digits", MaxExtension))
+		return refusal.Mark(invalid("extension", extension, fmt.Sprintf("write up to %d digits", MaxExtension)),
+			"extension", "digits", "max", MaxExtension)
 	}
 	return nil
 }

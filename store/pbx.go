@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // MaxChannels is the limit of PBX.Channels.
@@ -39,7 +41,8 @@ func (p PBX) Addresses() (all []PBXAddress) {
 func (p PBX) validate(username string) error {
 	switch {
 	case !p.Enabled && p != PBX{}:
-		return invalid("SIP user", username, "only a PBX has addresses, channels and a fallback number; turn its setting pbx on (--pbx)")
+		return refusal.Mark(invalid("SIP user", username,
+			"only a PBX has addresses, channels and a fallback number; turn its setting pbx on (--pbx)"), "pbx", "pbx-only")
 	case p.Channels < 0 || p.Channels > MaxChannels:
 		return invalid("channels", p.Channels, fmt.Sprintf("write up to %d, or 0 for no limit", MaxChannels))
 	case p.Second.Host != "" && p.Second == p.Address:

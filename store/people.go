@@ -2,11 +2,14 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"net/mail"
 	"strings"
 	"time"
 
 	"golang.org/x/text/unicode/norm"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // People stores the portal's users and their sessions, which are expiring API tokens that name a person.
@@ -104,7 +107,8 @@ const maxEmail = 254
 func CleanEmail(typed string) (email, name string, err error) {
 	a, err := mail.ParseAddress(strings.TrimPrefix(strings.TrimSpace(typed), "mailto:"))
 	if err != nil || len(a.Address) > maxEmail || strings.ContainsAny(a.Address, " \"") {
-		return "", "", invalid("e-mail address", typed, "write it like ann@example.com")
+		return "", "", refusal.Mark(invalid("e-mail address", typed, "write it like ann@example.com"),
+			"", "email", "text", fmt.Sprintf("%.64s", typed))
 	}
 	return norm.NFC.String(strings.ToLower(a.Address)), a.Name, nil
 }

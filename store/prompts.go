@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Prompt is a customer's recording for its callers. Its sound is immutable: a new prompt replaces it.
@@ -50,7 +52,7 @@ func (p Prompt) Validate() error {
 	case p.Length <= 0 || p.Length > MaxPromptLength:
 		return invalid("length of the prompt", p.Length, fmt.Sprintf("it must be above 0, and at most %v", MaxPromptLength))
 	case p.Language != "" && !languageTag.MatchString(p.Language):
-		return invalid("language", p.Language, "write its letters, such as de or pt-br")
+		return refusal.Mark(invalid("language", p.Language, "write its letters, such as de or pt-br"), "language", "language")
 	case (p.Name == PromptRoomName) != (p.RoomID != ""):
 		return invalid("name of the prompt", p.Name, "only room-name belongs to a room, and needs one")
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/schedule"
 )
 
@@ -152,7 +153,7 @@ func (r Room) ValidateNew(codeDigits int) error {
 func (r Room) validateBesidesCodes() error {
 	switch {
 	case r.HostCode == r.GuestCode && r.HostCode != "":
-		return invalid("guest code", "(the moderator's)", "the two codes must differ")
+		return refusal.Mark(invalid("guest code", "(the moderator's)", "the two codes must differ"), "guestCode", "same-codes")
 	case r.EndGrace < 0 || r.EndGrace > maxGrace:
 		return invalid("end grace", r.EndGrace, "it must be 0 to 24h")
 	case r.LostGrace < 0 || r.LostGrace > maxGrace:
@@ -186,14 +187,16 @@ const maxChannels, maxLanguageTag = 9, 35
 
 func interpreted(languages []string) error {
 	if len(languages) > maxChannels {
-		return invalid("number of language channels", len(languages), fmt.Sprintf("a room has at most %d", maxChannels))
+		return refusal.Mark(invalid("number of language channels", len(languages), fmt.Sprintf("a room has at most %d", maxChannels)),
+			"interpretation", "max-items", "max", maxChannels)
 	}
 	for i, tag := range languages {
 		if len(tag) > maxLanguageTag || !languageTag.MatchString(tag) {
-			return invalid("language channel", tag, "write a language tag, such as es for Spanish, or pt-BR")
+			return refusal.Mark(invalid("language channel", tag, "write a language tag, such as es for Spanish, or pt-BR"),
+				"interpretation", "language")
 		}
 		if slices.ContainsFunc(languages[:i], func(other string) bool { return strings.EqualFold(other, tag) }) {
-			return invalid("language channel", tag, "it is listed twice; leave one out")
+			return refusal.Mark(invalid("language channel", tag, "it is listed twice; leave one out"), "interpretation", "duplicate")
 		}
 	}
 	return nil
@@ -235,7 +238,8 @@ const maxCalled = 100
 
 func called(numbers []string) error {
 	if len(numbers) > maxCalled {
-		return invalid("numbers that the room calls", len(numbers), fmt.Sprintf("name at most %d", maxCalled))
+		return refusal.Mark(invalid("numbers that the room calls", len(numbers), fmt.Sprintf("name at most %d", maxCalled)),
+			"calls", "max-items", "max", maxCalled)
 	}
 	for _, n := range numbers {
 		if n == "" {

@@ -8,12 +8,13 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/money"
 )
 
 func invalid(field string, value any, fix string) error {
-	return fmt.Errorf("%w %s %q: %s", ErrInvalid, field, fmt.Sprint(value), fix)
+	return refusal.At(fmt.Errorf("%w %s %q: %s", ErrInvalid, field, fmt.Sprint(value), fix), FieldPath(field))
 }
 
 // maxName bounds names, in bytes: they are keys of indexes.
@@ -22,9 +23,10 @@ const maxName = 255
 func needed(field, value string) error {
 	switch {
 	case strings.TrimSpace(value) == "":
-		return invalid(field, value, "it must not be empty")
+		return refusal.Mark(invalid(field, value, "it must not be empty"), "", "required")
 	case len(value) > maxName:
-		return invalid(field, value[:32]+"…", fmt.Sprintf("it must have at most %d bytes, not %d", maxName, len(value)))
+		return refusal.Mark(invalid(field, value[:32]+"…", fmt.Sprintf("it must have at most %d bytes, not %d", maxName, len(value))),
+			"", "too-long")
 	case !utf8.ValidString(value) || strings.ContainsRune(value, 0):
 		return invalid(field, value, "it must be text (UTF-8)")
 	}
@@ -315,7 +317,8 @@ func (u SIPUser) Validate() error {
 		}
 	}
 	if utf8.RuneCountInString(u.Name) > MaxDisplayName {
-		return invalid("display name", u.Name, fmt.Sprintf("write at most %d characters", MaxDisplayName))
+		return refusal.Mark(invalid("display name", u.Name, fmt.Sprintf("write at most %d characters", MaxDisplayName)),
+			"", "max-length", "max", MaxDisplayName)
 	}
 	if u.VoiceMail != SwitchDefault && u.VoiceMail != SwitchOn && u.VoiceMail != SwitchOff {
 		return invalid("voice mail", u.VoiceMail, "write on, off, or nothing for the customer's setting")

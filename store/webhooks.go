@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store/money"
 )
 
@@ -52,7 +53,9 @@ func (w Webhook) Rotated(secret string, now, until time.Time) (Webhook, error) {
 	case !until.After(now):
 		old = nil
 	case len(old) > maxOldSecrets:
-		return w, fmt.Errorf("%w: %d previous secrets are still valid; wait until one expires, or expire all at once", ErrInUse, len(old)-1)
+		return w, refusal.Mark(
+			fmt.Errorf("%w: %d previous secrets are still valid; wait until one expires, or expire all at once", ErrInUse, len(old)-1),
+			"", "old-secrets")
 	}
 	w.Secret, w.Old = secret, old
 	return w, nil
@@ -152,7 +155,8 @@ const (
 func (w Webhook) Validate() error {
 	u, err := url.Parse(w.URL)
 	if err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "" || u.User != nil || len(w.URL) > maxURL {
-		return invalid("URL of the webhook", w.URL, fmt.Sprintf("write https://HOST/PATH, without a user name, in at most %d bytes", maxURL))
+		return refusal.Mark(invalid("URL of the webhook", w.URL,
+			fmt.Sprintf("write https://HOST/PATH, without a user name, in at most %d bytes", maxURL)), "url", "url")
 	}
 	for _, t := range w.Events {
 		if !slices.Contains(EventTypes(), t) {

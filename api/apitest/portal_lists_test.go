@@ -45,7 +45,7 @@ func TestPortalSearchesAndPages(t *testing.T) {
 	b.Type("[name=search]", "BÜRO <b>5")
 	rows(10)
 	b.Type("[name=search]", "%")
-	b.Shows("No rooms match “BÜRO <b>5%”")
+	b.Shows("Nothing matches “BÜRO <b>5%”")
 	open("rooms/of/room%20two") // by name, as in bookmarks
 	b.Holds("document.querySelector('[name=search]')?.value === 'room two'")
 	rows(1)

@@ -57,7 +57,7 @@ func TestAPersonsFirstDay(t *testing.T) {
 	b.Type("[name=email]", f.one.person.Email)
 	b.Type("[name=password]", "a wrong password")
 	b.Click("form", "Sign in")
-	b.Shows("the e-mail address or the password is wrong")
+	b.Shows("The e-mail address or the password is wrong")
 	b.Type("[name=password]", strings.Repeat("\b", 20)+annsPassword)
 	b.Click("form", "Sign in")
 	b.Shows("New employee", "Ann one")

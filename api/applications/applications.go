@@ -22,6 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/jambonz/script"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -211,8 +212,8 @@ func (h ApplicationResource) checkApplication(p store.Program) error {
 		return err
 	}
 	if strings.HasPrefix(p.StatusURL, "ws") {
-		return problem.New(http.StatusUnprocessableEntity,
-			"statusUrl: write https://HOST/PATH; a WebSocket application receives status events on its socket")
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"statusUrl: write https://HOST/PATH; a WebSocket application receives status events on its socket"), "statusUrl", "url")
 	}
 	for _, trusted := range p.Trusted {
 		if !routing.IsHost(trusted) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -28,7 +29,7 @@ func (s *Service) reauthenticate(ctx context.Context, password string) (store.Pe
 	}
 	right, err := s.comparePassword(ctx, p, password)
 	if err == nil && !s.cfg.Guard.Judge(lockoutKey(ctx, p), right).Accepted {
-		err = problem.New(http.StatusForbidden, "the current password is wrong")
+		err = refusal.Mark(problem.New(http.StatusForbidden, "the current password is wrong"), "password", "wrong-password")
 	}
 	return p, err
 }
@@ -36,7 +37,7 @@ func (s *Service) reauthenticate(ctx context.Context, password string) (store.Pe
 // hashNewPassword applies the password policy and returns the hash.
 func hashNewPassword(text string, p store.Person) (string, error) {
 	if err := CheckPassword(text, p.Email, p.Name); err != nil {
-		return "", problem.New(http.StatusUnprocessableEntity, "%s", err)
+		return "", refusal.From(problem.New(http.StatusUnprocessableEntity, "%s", err), "password", err)
 	}
 	return HashPassword(text)
 }
@@ -45,11 +46,11 @@ func hashNewPassword(text string, p store.Person) (string, error) {
 func (s *Service) ChangePassword(ctx context.Context, in v1.ChangePassword) error {
 	p, err := s.reauthenticate(ctx, in.Old)
 	if err != nil {
-		return err
+		return refusal.At(err, "old")
 	}
 	hash, err := hashNewPassword(in.New, p)
 	if err != nil {
-		return err
+		return refusal.At(err, "new")
 	}
 	_, err = s.cfg.Store.EditPerson(ctx, store.Scope{}, p.ID, func(p *store.Person) error {
 		p.Password, p.Link = hash, ""
@@ -79,8 +80,8 @@ func (s *Service) SetAuthenticator(ctx context.Context, in v1.SetAuthenticator) 
 	if in.Secret != "" {
 		var ok bool
 		if lastCode, ok = checkTOTP(in.Secret, in.Code, 0, s.now()); !ok {
-			return nil, problem.New(http.StatusUnprocessableEntity,
-				"the code does not match this secret; enter the current code, and check your phone's clock")
+			return nil, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+				"the code does not match this secret; enter the current code, and check your phone's clock"), "code", "wrong-code")
 		}
 		recoveryCodes, hashes = newRecoveryCodes()
 	}

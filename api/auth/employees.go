@@ -130,7 +130,8 @@ func (s *Service) missing(ctx context.Context, customer store.Scope, kind store.
 	if CallerOf(ctx).Scope.Covers(customer.CustomerID, "") {
 		names, _ = s.cfg.Store.NamesOf(ctx, customer, kind) // the message is right without a hint too
 	}
-	return problem.New(http.StatusUnprocessableEntity, "%s %q not found%s; check its id or name", kind, typed, nearest.Hint(typed, names))
+	return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+		"%s %q not found%s; check its id or name", kind, typed, nearest.Hint(typed, names)), store.FieldPath(string(kind)), "unknown")
 }
 
 func (s *Service) onlyAccount(ctx context.Context, customer store.Scope) (store.AccountID, error) {
@@ -139,7 +140,8 @@ func (s *Service) onlyAccount(ctx context.Context, customer store.Scope) (store.
 		return "", err
 	}
 	if len(accounts) != 1 {
-		return "", problem.New(http.StatusUnprocessableEntity, "account: name the account that pays for this person's meetings")
+		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"account: name the account that pays for this person's meetings"), "account", "required")
 	}
 	return accounts[0].ID, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -68,7 +69,8 @@ func (s *Service) Invite(ctx context.Context, idOrEmail string, byMail bool) (v1
 
 func (s *Service) checkCanMail(ctx context.Context, sender mail.Sender) error {
 	if s.cfg.PortalURL == "" {
-		return problem.New(http.StatusConflict, "the portal's public address is not configured; set portal-url, or copy the link")
+		return refusal.Mark(problem.New(http.StatusConflict,
+			"the portal's public address is not configured; set portal-url, or copy the link"), "", "no-mail")
 	}
 	if err := s.cfg.Mail.Check(sender); err != nil || sender.Customer == "" {
 		return err
@@ -79,7 +81,8 @@ func (s *Service) checkCanMail(ctx context.Context, sender mail.Sender) error {
 		case err != nil, slices.ContainsFunc(accounts, func(a store.Account) bool { return !a.Blocked }):
 			return err
 		case len(accounts) < page.Limit:
-			return problem.New(http.StatusForbidden, "the customer has no unblocked account, so no e-mail is sent for it; copy the link")
+			return refusal.Mark(problem.New(http.StatusForbidden,
+				"the customer has no unblocked account, so no e-mail is sent for it; copy the link"), "", "no-mail")
 		}
 		page.After = string(accounts[len(accounts)-1].ID)
 	}
@@ -96,7 +99,8 @@ func invitedBy(c Caller) string {
 // RequestReset e-mails a password reset link to each person who has the address.
 func (s *Service) RequestReset(ctx context.Context, address string) error {
 	if s.cfg.PortalURL == "" || !s.cfg.Mail.Sends() {
-		return problem.New(http.StatusConflict, "this portal cannot send e-mail; ask the person who invited you for a new link")
+		return refusal.Mark(problem.New(http.StatusConflict,
+			"this portal cannot send e-mail; ask the person who invited you for a new link"), "", "no-reset-mail")
 	}
 	email, _, err := store.CleanEmail(address)
 	if err != nil {
@@ -149,7 +153,8 @@ func (s *Service) sendResetLink(ctx context.Context, p store.Person, sharedAddre
 
 // LinkOwner returns the person whose valid link has the secret.
 func (s *Service) LinkOwner(ctx context.Context, secret string) (store.Person, error) {
-	unknown := problem.New(http.StatusNotFound, "the link has been used or has expired; request a new one")
+	unknown := refusal.Mark(problem.New(http.StatusNotFound, "the link has been used or has expired; request a new one"),
+		"", "link-expired")
 	if !wellFormed(secret) {
 		return store.Person{}, unknown
 	}
@@ -178,7 +183,7 @@ func (s *Service) consumeLink(ctx context.Context, p store.Person, secret string
 	requestOf(ctx).caller = Caller{Name: p.Name, Token: store.TokenID(p.ID), Role: p.Role, Scope: store.Scope{CustomerID: p.CustomerID}}
 	return s.cfg.Store.EditPerson(ctx, store.Scope{}, p.ID, func(p *store.Person) error {
 		if p.Link != HashToken(secret) {
-			return problem.New(http.StatusNotFound, "the link has just been used")
+			return refusal.Mark(problem.New(http.StatusNotFound, "the link has just been used"), "", "link-expired")
 		}
 		p.Link = ""
 		change(p)

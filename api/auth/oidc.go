@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -89,7 +90,8 @@ func (s *Service) redirect(ctx context.Context, link string) (Redirect, error) {
 
 func (s *Service) providerFailed(err error) error {
 	s.cfg.Logger.Error("OpenID Connect sign-in failed", "error", err)
-	return problem.New(http.StatusBadGateway, "sign-in with %s failed; try again later", s.cfg.Provider.Name)
+	return refusal.Mark(problem.New(http.StatusBadGateway, "sign-in with %s failed; try again later", s.cfg.Provider.Name),
+		"", "provider-failed", "provider", s.cfg.Provider.Name)
 }
 
 // FinishOIDC verifies the provider's response, starts a session and returns its Set-Cookie header. flow and session are the values
@@ -99,9 +101,12 @@ func (s *Service) FinishOIDC(ctx context.Context, response v1.ProviderAnswer, fl
 	secret, link, _ := strings.Cut(flow, ".")
 	switch {
 	case provider == nil || !isOwnState(secret, response.State):
-		return "", problem.New(http.StatusForbidden, "this sign-in was started in another browser or more than 10 minutes ago; start again")
+		return "", refusal.Mark(problem.New(http.StatusForbidden,
+			"this sign-in was started in another browser or more than 10 minutes ago; start again"),
+			"", "sign-in-expired")
 	case response.Error == "access_denied":
-		return "", problem.New(http.StatusForbidden, "sign-in with %s was denied or cancelled", provider.Name)
+		return "", refusal.Mark(problem.New(http.StatusForbidden, "sign-in with %s was denied or cancelled", provider.Name),
+			"", "provider-denied", "provider", provider.Name)
 	case response.Error != "":
 		return "", s.providerFailed(errors.New("the provider returned the error " + response.Error))
 	}
@@ -114,8 +119,9 @@ func (s *Service) FinishOIDC(ctx context.Context, response v1.ProviderAnswer, fl
 	if link != "" {
 		p, err = s.connect(ctx, identity, link, session)
 	} else if p, err = s.cfg.Store.PersonByIdentity(ctx, identity); errors.Is(err, store.ErrNotFound) {
-		err = problem.New(http.StatusForbidden, "your %s account is not connected to this portal; ask for an invitation. "+
-			"If you have a password, sign in with it and connect %[1]s under My account", provider.Name)
+		err = refusal.Mark(problem.New(http.StatusForbidden, "your %s account is not connected to this portal; ask for an invitation. "+
+			"If you have a password, sign in with it and connect %[1]s under My account", provider.Name),
+			"", "provider-unknown", "provider", provider.Name)
 	}
 	if err != nil {
 		return "", err
@@ -136,7 +142,9 @@ func (s *Service) connect(ctx context.Context, identity store.Identity, link, se
 	}
 	p, err = s.consumeLink(ctx, p, link, func(p *store.Person) { p.Identity = identity })
 	if errors.Is(err, store.ErrConflict) {
-		err = problem.New(http.StatusConflict, "this %s account is connected to another user; choose a different one", s.cfg.Provider.Name)
+		err = refusal.Mark(problem.New(http.StatusConflict,
+			"this %s account is connected to another user; choose a different one", s.cfg.Provider.Name),
+			"", "provider-taken", "provider", s.cfg.Provider.Name)
 	}
 	return p, err
 }

@@ -12,6 +12,8 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 	"golang.org/x/text/secure/precis"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // This file has the policy for portal passwords, hashes them with bcrypt, and verifies them.
@@ -26,21 +28,22 @@ const minPasswordLength = 10
 func CheckPassword(typed string, names ...string) error {
 	text, err := precis.OpaqueString.String(typed)
 	if err != nil {
-		return fmt.Errorf("the password contains a character that cannot be typed; remove control characters")
+		return refusal.Mark(fmt.Errorf("the password contains a character that cannot be typed; remove control characters"), "", "format")
 	}
 	if n := utf8.RuneCountInString(text); n < minPasswordLength {
-		return fmt.Errorf("the password has %d characters; choose %d or more, such as four words", n, minPasswordLength)
+		return refusal.Mark(fmt.Errorf("the password has %d characters; choose %d or more, such as four words", n, minPasswordLength),
+			"", "min-length", "min", minPasswordLength)
 	}
 	different := map[rune]bool{}
 	for _, char := range text {
 		different[char] = true
 	}
 	if len(different) < minPasswordLength/2 {
-		return fmt.Errorf("the password repeats a few characters; choose several words")
+		return refusal.Mark(fmt.Errorf("the password repeats a few characters; choose several words"), "", "weak-password")
 	}
 	for _, name := range names {
 		if strings.EqualFold(text, name) {
-			return fmt.Errorf("the password is the same as the name; choose another")
+			return refusal.Mark(fmt.Errorf("the password is the same as the name; choose another"), "", "weak-password")
 		}
 	}
 	return nil

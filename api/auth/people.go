@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -86,7 +87,8 @@ func (s *Service) EditPerson(ctx context.Context, old store.Person, in v1.EditPe
 	}
 	p, err := s.cfg.Store.EditPerson(ctx, caller.Scope, old.ID, func(p *store.Person) error {
 		if p.CustomerID != old.CustomerID || p.Employment != old.Employment && p.Employment != employment {
-			return problem.New(http.StatusConflict, "somebody else has just changed this person; try again")
+			return refusal.Mark(problem.New(http.StatusConflict, "somebody else has just changed this person; try again"),
+				"", "changed-meanwhile")
 		}
 		p.Employment = employment
 		previous := p.CustomerID

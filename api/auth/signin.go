@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -28,11 +29,12 @@ func (s *Service) SignIn(ctx context.Context, in v1.SignIn) (setCookie string, e
 
 // wrongPassword is also the error for an unknown address, so that nobody can find out which addresses exist.
 func wrongPassword() error {
-	return problem.New(http.StatusUnauthorized, "the e-mail address or the password is wrong")
+	return refusal.Mark(problem.New(http.StatusUnauthorized, "the e-mail address or the password is wrong"), "password", "wrong-sign-in")
 }
 
 func lockedOut() error {
-	return problem.New(http.StatusTooManyRequests, "too many failed sign-in attempts from this address; try again in a few minutes")
+	return refusal.Mark(problem.New(http.StatusTooManyRequests,
+		"too many failed sign-in attempts from this address; try again in a few minutes"), "", "locked-out")
 }
 
 // findByPassword returns the person who has the address and the password. People of different customers may share an address.
@@ -88,7 +90,7 @@ func (s *Service) checkSecondFactor(ctx context.Context, p store.Person, code st
 		if right, err = s.consumeCode(ctx, p, code); err != nil {
 			return err
 		}
-		rejection = problem.New(http.StatusUnauthorized, "the code is wrong, or has been used")
+		rejection = refusal.Mark(problem.New(http.StatusUnauthorized, "the code is wrong, or has been used"), "code", "wrong-code")
 	}
 	if !s.cfg.Guard.Judge(lockoutKey(ctx, p), right).Accepted {
 		return rejection

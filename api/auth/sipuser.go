@@ -17,6 +17,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/websession"
@@ -103,7 +104,8 @@ func (c SIPUsers) admit(ctx context.Context, from netip.Addr, username string) e
 			return nil
 		}
 	}
-	return problem.New(http.StatusForbidden, "phones cannot register from your network; sign in from your phone's network")
+	return refusal.Mark(problem.New(http.StatusForbidden, "phones cannot register from your network; sign in from your phone's network"),
+		"", "wrong-network")
 }
 
 // SignInUser checks a SIP user's password and, if its mailbox has one, the PIN. It returns the Set-Cookie header of a session.
@@ -129,7 +131,7 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 		users.OnSignIn(ctx, u.SIPUser, u.customer)
 	}
 	login := screening.Login(users.Realm, claimed.Username, req.address, false)
-	if err := s.judge(login, right, "the user name or the password is wrong"); err != nil {
+	if err := s.judge(login, right, errUserPassword); err != nil {
 		return "", err
 	}
 	if box := mailbox.Of(u.customer, u.SIPUser); users.Mailboxes.HasPIN(box) {
@@ -137,7 +139,7 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 			return "", ErrCodeNeeded
 		}
 		owner := screening.ByUser(users.Realm, u.Username, req.address).AtMailbox(string(u.customer), u.Key(), u.Username)
-		if err := s.judge(owner, !s.cfg.Guard.Locked(owner) && users.Mailboxes.IsPIN(box, in.PIN), "the PIN is wrong"); err != nil {
+		if err := s.judge(owner, !s.cfg.Guard.Locked(owner) && users.Mailboxes.IsPIN(box, in.PIN), errUserPIN); err != nil {
 			return "", err
 		}
 	}
@@ -150,13 +152,18 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 	return req.sessionCookie(secret), nil
 }
 
+var (
+	errUserPassword = refusal.Mark(problem.New(http.StatusUnauthorized, "the user name or the password is wrong"), "password", "wrong-user")
+	errUserPIN      = refusal.Mark(problem.New(http.StatusUnauthorized, "the PIN is wrong"), "pin", "wrong-pin")
+)
+
 // judge reports a guess to the Guard, and returns an error unless it is accepted.
-func (s *Service) judge(who screening.Guesser, right bool, wrong string) error {
+func (s *Service) judge(who screening.Guesser, right bool, wrong error) error {
 	switch ruling := s.cfg.Guard.Judge(who, right); {
 	case ruling.Ignored:
 		return lockedOut()
 	case !ruling.Accepted:
-		return problem.New(http.StatusUnauthorized, "%s", wrong)
+		return wrong
 	}
 	return nil
 }

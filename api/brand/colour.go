@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -21,7 +22,8 @@ func ParseColour(text string) (Colour, error) {
 	}
 	channels, err := hex.DecodeString(string(digits))
 	if err != nil || len(channels) != 3 {
-		return Colour{}, fmt.Errorf("%w colour %.32q: write it in hexadecimal, such as #1d4ed8", store.ErrInvalid, text)
+		return Colour{}, refusal.Mark(fmt.Errorf("%w colour %.32q: write it in hexadecimal, such as #1d4ed8", store.ErrInvalid, text),
+			"colour", "colour")
 	}
 	return Colour(channels), nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -78,11 +79,11 @@ func (h callbackResource) putCallback(ctx context.Context, in *struct {
 	p := store.CallbackPhone{CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
 	p.Ungranted = auth.CallerOf(ctx).Role != store.TokenOperator || in.Body.Granted != nil && !*in.Body.Granted
 	if p.Number, err = h.country.Typed(in.Number); err != nil {
-		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
+		return nil, refusal.From(problem.New(http.StatusUnprocessableEntity, "number: %s", err), "number", err)
 	}
 	if in.Body.To != "" {
 		if p.To, err = h.country.Typed(in.Body.To); err != nil {
-			return nil, problem.New(http.StatusUnprocessableEntity, "to: %s", err)
+			return nil, refusal.From(problem.New(http.StatusUnprocessableEntity, "to: %s", err), "to", err)
 		}
 	}
 	if in.Body.PIN != "" {

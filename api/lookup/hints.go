@@ -6,6 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/internal/nearest"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -25,5 +26,7 @@ func MemberHint(ctx context.Context, db store.NameLister, c store.CustomerID, ty
 
 // Missing returns the error for an object that a request names and that does not exist, with the nearest name.
 func Missing(ctx context.Context, db store.NameLister, status int, kind store.Named, typed string) error {
-	return problem.New(status, "%s %q not found%s; list the %[1]ss to check its id or name", kind, typed, Hint(ctx, db, kind, typed))
+	return refusal.Mark(problem.New(status,
+		"%s %q not found%s; list the %[1]ss to check its id or name", kind, typed, Hint(ctx, db, kind, typed)),
+		store.FieldPath(string(kind)), "unknown")
 }

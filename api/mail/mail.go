@@ -20,10 +20,11 @@ import (
 	smtp "github.com/wneessen/go-mail"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // ErrNoServer means that no mail server is configured.
-var ErrNoServer = errors.New("no mail server is configured; set mail-server and mail-from")
+var ErrNoServer = refusal.Mark(errors.New("no mail server is configured; set mail-server and mail-from"), "", "no-mail")
 
 const (
 	keep       = 24 * time.Hour

@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/quota"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
 var (
 	// ErrQuota means that a customer has used up its daily quota, or its share of the queue.
-	ErrQuota = errors.New("the customer's e-mail quota is used up")
+	ErrQuota = refusal.Mark(errors.New("the customer's e-mail quota is used up"), "", "mail-quota")
 	// ErrFull means that too many e-mails of all customers wait.
 	ErrFull = errors.New("the e-mail queue is full; try again later")
 )

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -42,14 +43,15 @@ func (h callGroups) checkDestination(ctx context.Context, g store.Group, field, 
 	case itself && g.Menu != nil && field != store.FallbackField: // the key repeats the greeting
 		return g.Name, nil
 	case itself:
-		return "", problem.New(http.StatusUnprocessableEntity, "%s %q: it is the group itself; choose another destination", field, to)
+		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"%s %q: it is the group itself; choose another destination", field, to), store.FieldPath(field), "destination-itself")
 	}
 	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, Account: g.AccountID, Forwarding: true})
 	if errors.Is(err, dialplan.ErrUnknown) {
 		err = fmt.Errorf("%w%s", err, lookup.MemberHint(ctx, h.store, g.CustomerID, to))
 	}
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
-		err = problem.New(http.StatusUnprocessableEntity, "%s %q: %s", field, to, err)
+		err = refusal.From(problem.New(http.StatusUnprocessableEntity, "%s %q: %s", field, to, err), store.FieldPath(field), err)
 	}
 	if !g.Kind.HasMembers() && (target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group) {
 		return target.Name, err // references follow a name, but an extension may be given to another
@@ -61,7 +63,8 @@ func (h callGroups) checkDestination(ctx context.Context, g store.Group, field, 
 func CheckUnused(ctx context.Context, from store.Offices, customer store.CustomerID, name string, needs func(store.Group) bool) error {
 	all, err := from.ListGroups(ctx, store.Scope{CustomerID: customer}, store.Page{Limit: store.MaxGroups})
 	if i := slices.IndexFunc(all, func(g store.Group) bool { return !g.Kind.HasMembers() && needs(g) }); i >= 0 {
-		return problem.New(http.StatusConflict, "%s is used by the %s %q; change that first", name, all[i].Kind, all[i].Name)
+		return refusal.Mark(problem.New(http.StatusConflict, "%s is used by the %s %q; change that first", name, all[i].Kind, all[i].Name),
+			"", "used-by", "name", all[i].Name)
 	}
 	return err
 }

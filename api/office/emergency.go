@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -111,8 +112,8 @@ func (h emergencySettings) resolveUsers(ctx context.Context, customer store.Cust
 		}
 		names = slices.DeleteFunc(names, func(name string) bool { return known[name] != "" })
 		if len(names) > 0 && len(users) < rest.MaxPage {
-			return problem.New(http.StatusUnprocessableEntity, "user %.64q: write the name of one of the customer's SIP users%s",
-				names[0], lookup.MemberHint(ctx, h.store, customer, names[0]))
+			return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "user %.64q: write the name of one of the customer's SIP users%s",
+				names[0], lookup.MemberHint(ctx, h.store, customer, names[0])), "", "unknown-user", "name", names[0])
 		}
 	}
 	for _, list := range lists {
@@ -136,7 +137,8 @@ func (h emergencySettings) locationOf(ctx context.Context, customer store.Custom
 		network, _ := netip.ParsePrefix(text)
 		network = cmp.Or(network, netip.PrefixFrom(address, address.BitLen()))
 		if !network.IsValid() {
-			return l, problem.New(http.StatusUnprocessableEntity, "network %.64q: write it like 192.0.2.0/24 or 192.0.2.7", text)
+			return l, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+				"network %.64q: write it like 192.0.2.0/24 or 192.0.2.7", text), "networks", "network", "text", text)
 		}
 		l.Networks = append(l.Networks, network.Masked())
 	}
@@ -152,7 +154,8 @@ func (h emergencySettings) geolocationOf(v v1.Location) (at store.Coordinates, i
 	ids = store.CarrierIDs{Location: strings.Trim(v.LocationID, "<> \t"), Endpoint: strings.TrimSpace(v.EndpointID)}
 	if v.Coordinates != nil {
 		if at = store.Coordinates(*v.Coordinates); at.IsZero() {
-			return at, ids, problem.New(http.StatusUnprocessableEntity, "coordinates 0, 0: write those of the location, or leave them out")
+			return at, ids, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+				"coordinates 0, 0: write those of the location, or leave them out"), "coordinates", "coordinates")
 		}
 	}
 	used := !at.IsZero() || ids != store.CarrierIDs{}
@@ -169,5 +172,6 @@ func (h emergencySettings) ownNumber(ctx context.Context, customer store.Custome
 			return n.Number, err
 		}
 	}
-	return "", problem.New(http.StatusUnprocessableEntity, "number %q: write one of the customer's own access numbers", typed)
+	return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+		"number %q: write one of the customer's own access numbers", typed), "number", "own-number")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -139,7 +140,8 @@ func (h callGroups) add(ctx context.Context, in *struct{ Body v1.NewGroup }) (*r
 		return nil, err
 	}
 	if len(others) >= store.MaxGroups {
-		return nil, problem.New(http.StatusConflict, "the customer has %d groups, which is the limit; remove one", store.MaxGroups)
+		return nil, refusal.Mark(problem.New(http.StatusConflict,
+			"the customer has %d groups, which is the limit; remove one", store.MaxGroups), "", "limit", "max", store.MaxGroups)
 	}
 	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
 	g.Kind, g.Strategy = store.GroupRing, store.RingAll
@@ -255,12 +257,14 @@ func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []stri
 		}
 		switch {
 		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.realm:
-			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer%s",
-				name, lookup.MemberHint(ctx, h.store, g.CustomerID, name))
+			return nil, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+				"member %.64q: write the name or extension of a SIP user of the customer%s",
+				name, lookup.MemberHint(ctx, h.store, g.CustomerID, name)), "members", "unknown-user", "name", name)
 		case err != nil:
 			return nil, err
 		case slices.Contains(g.Members, u.Username):
-			return nil, problem.New(http.StatusUnprocessableEntity, "member %q: it is in the list twice; remove one", u.Username)
+			return nil, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+				"member %q: it is in the list twice; remove one", u.Username), "members", "duplicate")
 		}
 		g.Members, members = append(g.Members, u.Username), append(members, u)
 	}
@@ -278,9 +282,11 @@ func (h callGroups) colleague(ctx context.Context, customer store.CustomerID, na
 
 // checkDialledAs refuses a name or an extension that a user's name would hide, or that would hide an emergency number.
 func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
-	for _, dialled := range []string{g.Name, g.Extension} {
+	for _, as := range [][2]string{{"name", g.Name}, {"extension", g.Extension}} {
+		field, dialled := as[0], as[1]
 		if _, err := h.colleague(ctx, g.CustomerID, dialled); err == nil {
-			return problem.New(http.StatusConflict, "%q is the name of a SIP user; choose another for the group", dialled)
+			return refusal.Mark(problem.New(http.StatusConflict, "%q is the name of a SIP user; choose another for the group", dialled),
+				field, "taken")
 		} else if !errors.Is(err, store.ErrNotFound) {
 			return fmt.Errorf("look for a SIP user %q: %w", dialled, err)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -44,7 +45,8 @@ func registerOffices(s *rest.Server) {
 // CheckNotEmergency refuses an extension that users would dial in an emergency.
 func CheckNotEmergency(country telephone.Country, extension string) error {
 	if country.LocalEmergency(extension) {
-		return problem.New(http.StatusUnprocessableEntity, "extension %q: it is an emergency number; choose another", extension)
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"extension %q: it is an emergency number; choose another", extension), "extension", "emergency-number")
 	}
 	return nil
 }
@@ -144,7 +146,8 @@ func (h offices) setCodes(o *store.Office, changes map[string]string) error {
 			o.Codes[feature] = ""
 		default:
 			if h.country.Emergency(code) { // the dial plan refuses those of all countries before it looks for a code
-				return problem.New(http.StatusUnprocessableEntity, "code %q: it is an emergency number; choose another", code)
+				return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "code %q: it is an emergency number; choose another", code),
+					"codes", "emergency-number")
 			}
 			o.Codes[feature] = code
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/sipusers"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
@@ -127,7 +128,7 @@ func withLocalName(s personal.Subject, username string) personal.Subject {
 
 func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, unlisted bool) (s resolvedSubject, err error) {
 	if name == "" || name == store.Anonymous {
-		return s, problem.New(http.StatusUnprocessableEntity, "user: write the name of a SIP user")
+		return s, refusal.Mark(problem.New(http.StatusUnprocessableEntity, "user: write the name of a SIP user"), "user", "required")
 	}
 	history := userHistory{h.store, h.realm, reach}
 	u, home, err := history.holder(ctx, name)
@@ -145,8 +146,8 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	case unlisted:
 		return h.unlistedUser(ctx, reach.CustomerID, name)
 	default:
-		return s, problem.New(http.StatusNotFound, "no SIP user has this username, and the audit trail has none that had it; "+
-			`check its spelling and case. For a user who was removed long ago, name its customer and set "unlisted"`)
+		return s, refusal.Mark(problem.New(http.StatusNotFound, "no SIP user has this username, and the audit trail has none that had it; "+
+			`check its spelling and case. For a user who was removed long ago, name its customer and set "unlisted"`), "user", "unknown")
 	}
 	for _, former := range past.usernames {
 		if s.Subject, err = h.withFormerName(ctx, s.Subject, u.Key(), former); err != nil {
@@ -212,7 +213,8 @@ func (h subjects) person(ctx context.Context, reach store.Scope, typed string) (
 		s.profile = people.View(p)
 	}
 	if err == nil && p.ID == "" {
-		err = problem.New(http.StatusNotFound, "no person has or had this e-mail address; write a SIP user's name without its realm")
+		err = refusal.Mark(problem.New(http.StatusNotFound,
+			"no person has or had this e-mail address; write a SIP user's name without its realm"), "user", "unknown")
 	}
 	s.Subject = h.eraser.Salt().User(p.CustomerID, string(p.ID), email, conference.By{API: p.Name}.String()).AlsoShownAs(p.Name)
 	return s, err

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -102,8 +103,8 @@ func ParseFile[O, Result any](ctx context.Context, workers *isolate.Workers, tas
 
 // ParserProblem gives the errors of package isolate their statuses.
 func ParserProblem(err error) error {
-	if refusal := (*isolate.Refusal)(nil); errors.As(err, &refusal) {
-		return problem.New(http.StatusUnprocessableEntity, "%s", refusal.Reason)
+	if refused := (*isolate.Refusal)(nil); errors.As(err, &refused) {
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "%s", refused.Reason), "file", "file")
 	}
 	if errors.Is(err, isolate.ErrBusy) {
 		return problem.New(http.StatusTooManyRequests, "%s", err)

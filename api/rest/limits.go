@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -63,14 +64,19 @@ const (
 	maxLocation = 200
 )
 
-// TruncateProblem bounds an error response: it keeps the first errors, and quotes at most a word of the request. Other responses are
-// unchanged.
+// TruncateProblem bounds an error response: it keeps the first errors, and quotes at most a word of the request. It adds the reasons
+// for those errors. Other responses are unchanged.
 func TruncateProblem(_ huma.Context, _ string, answer any) (any, error) {
-	p, ok := answer.(*huma.ErrorModel)
-	if !ok {
+	var p problem.Document
+	switch answer := answer.(type) {
+	case *problem.Document:
+		p = *answer
+	case *huma.ErrorModel:
+		p.ErrorModel = *answer
+	default:
 		return answer, nil
 	}
-	out := *p
+	out := p
 	out.Detail = problem.Truncate(p.Detail, maxDetail)
 	if len(p.Errors) > maxErrors {
 		out.Detail = fmt.Sprintf("%s; these are the first %d of %d errors", out.Detail, maxErrors, len(p.Errors))
@@ -80,6 +86,7 @@ func TruncateProblem(_ huma.Context, _ string, answer any) (any, error) {
 		out.Errors = append(out.Errors, &huma.ErrorDetail{Message: problem.Truncate(e.Message, maxMessage),
 			Location: problem.Truncate(e.Location, maxLocation), Value: offendingValue(e)})
 	}
+	out.Reasons = slices.Concat(p.Reasons, problem.Violations(out.Errors))
 	return &out, nil
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/internal/problem"
 )
 
 // The keys of an operation's metadata that the middlewares read.
@@ -108,7 +109,10 @@ func runner(s *Server, e Endpoint) func(ctx context.Context, in any, handle boun
 		if internal && ctx.Err() == nil || p.GetStatus() == http.StatusGatewayTimeout {
 			s.Logger.Error("request failed", "operation", e.ID, "who", auth.CallerOf(ctx).Name, "error", err)
 		}
-		return nil, p
+		if internal {
+			return nil, p
+		}
+		return nil, problem.WithReason(p, err)
 	}
 }
 

@@ -20,10 +20,10 @@ const (
 // refusals counts the audit entries of refused requests.
 type refusals struct {
 	mu sync.Mutex
-	of map[string]*refusal
+	of map[string]*refusedRequests
 }
 
-type refusal struct {
+type refusedRequests struct {
 	since            time.Time
 	entries, omitted int
 }
@@ -40,14 +40,14 @@ func (r *refusals) may(by store.Author, now time.Time) (omitted int, ok bool) {
 	switch {
 	case one == nil:
 		if len(r.of) >= maxAuthors {
-			maps.DeleteFunc(r.of, func(_ string, old *refusal) bool { return now.Sub(old.since) >= RefusalTime })
+			maps.DeleteFunc(r.of, func(_ string, old *refusedRequests) bool { return now.Sub(old.since) >= RefusalTime })
 		}
 		if len(r.of) >= maxAuthors {
 			return 0, false
 		}
-		one = &refusal{since: now}
+		one = &refusedRequests{since: now}
 		if r.of == nil {
-			r.of = map[string]*refusal{}
+			r.of = map[string]*refusedRequests{}
 		}
 		r.of[key] = one
 	case now.Sub(one.since) >= RefusalTime:

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -66,7 +67,7 @@ func (h invitationResource) sendInvitation(ctx context.Context, in *struct {
 	for _, typed := range in.Body.To {
 		email, _, err := store.CleanEmail(typed)
 		if err != nil {
-			return nil, err
+			return nil, refusal.At(err, "to")
 		}
 		if !slices.Contains(to, email) {
 			to = append(to, email)
@@ -108,7 +109,8 @@ func (h invitationResource) mayMailFor(ctx context.Context, id store.RoomID) err
 	}
 	account, err := h.store.Account(ctx, store.Scope{CustomerID: room.CustomerID}, room.AccountID)
 	if err == nil && account.Blocked {
-		return problem.New(http.StatusForbidden, "the account %s is blocked, so no e-mail is sent for its rooms", account.Name)
+		return refusal.Mark(problem.New(http.StatusForbidden,
+			"the account %s is blocked, so no e-mail is sent for its rooms", account.Name), "", "account-blocked")
 	}
 	return err
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -106,11 +107,12 @@ func changeRoom(ctx context.Context, d *drafts.Draft, r *store.Room, settings v1
 		r.Calls = nil
 		for _, text := range *settings.Calls {
 			if d.Country.Emergency(text) {
-				return problem.New(http.StatusUnprocessableEntity, "calls: %s is an emergency number; a room cannot call it", text)
+				return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+					"calls: %s is an emergency number; a room cannot call it", text), "calls", "emergency-number")
 			}
 			number, err := d.Country.Typed(text)
 			if err != nil {
-				return problem.New(http.StatusUnprocessableEntity, "calls: %s", err)
+				return refusal.From(problem.New(http.StatusUnprocessableEntity, "calls: %s", err), "calls", err)
 			}
 			r.Calls = append(r.Calls, number)
 		}
@@ -275,9 +277,9 @@ func chooseCodeSpace(ctx context.Context, d *drafts.Draft, wanted string, custom
 		return "", problem.New(http.StatusUnprocessableEntity,
 			"codeSpace %q: none of this customer's access numbers has it; list the numbers to check", wanted)
 	case len(known) > 1 && !auth.CallerOf(ctx).Role.IsEmployee(): // who cannot list the numbers
-		return "", problem.New(http.StatusUnprocessableEntity,
+		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
 			"codeSpace: there are several, such as %s and %s; choose the room's access numbers with codeSpace (--code-space)", known[0],
-			known[1])
+			known[1]), "codeSpace", "required")
 	}
 	return slices.Min(known), nil
 }

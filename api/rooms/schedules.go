@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/schedule"
 )
 
@@ -51,7 +52,8 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	if s.IsZero() {
 		changed.Length, changed.Early, _ = ScheduleDefaults(0)
 		if given.Start != nil && *given.Start != "" && given.Zone == nil {
-			return problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin")
+			return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin"),
+				"schedule.zone", "time-zone")
 		}
 	}
 	fields.Apply(&changed.Start, given.Start)
@@ -67,10 +69,11 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	}
 	read, err := changed.Read()
 	if err != nil {
-		return problem.New(http.StatusUnprocessableEntity, "schedule: %s", err)
+		return refusal.From(problem.New(http.StatusUnprocessableEntity, "schedule: %s", err), "", err)
 	}
 	if _, open := read.Open(now); !open && len(read.After(now, 1)) == 0 {
-		return problem.New(http.StatusUnprocessableEntity, "schedule: all occurrences are in the past; change start or until")
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "schedule: all occurrences are in the past; change start or until"),
+			"schedule.start", "past")
 	}
 	*s = read
 	return nil

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/office/provisioning"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -176,7 +177,8 @@ func (h deviceResource) issue(
 	var setup v1.DeviceSetup
 	err := h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) error {
 		if checkSelfService(ctx, d.CustomerSIPUsers) != nil {
-			return problem.New(http.StatusForbidden, "customers cannot add devices, or give them new URLs; ask the operator")
+			return refusal.Mark(problem.New(http.StatusForbidden, "customers cannot add devices, or give them new URLs; ask the operator"),
+				"", "ask-operator")
 		}
 		u, device, err := find(ctx, d)
 		if err != nil {
@@ -230,7 +232,7 @@ func applyDevice(d *store.Device, b v1.DeviceEdit) (err error) {
 	}
 	if b.Name != nil {
 		if strings.Trim(*b.Name, ". ") == "" { // a path could not name it
-			return problem.New(http.StatusUnprocessableEntity, "name: write a word, such as Desk")
+			return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "name: write a word, such as Desk"), "name", "format")
 		}
 		d.Name, err = store.CleanName(*b.Name)
 	}

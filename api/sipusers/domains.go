@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/office"
 	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,8 +32,9 @@ func UserToPut(ctx context.Context, d *drafts.Draft, a store.Account, name, real
 	}
 	qualified := store.QualifiedName(name, c.Domain)
 	if domain := store.DomainOf(qualified); domain != c.Domain {
-		return store.SIPUser{}, problem.New(http.StatusUnprocessableEntity,
-			"username %q: %s is not the SIP domain of the customer %q; leave it out, or give it to the customer first", name, domain, c.Name)
+		return store.SIPUser{}, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"username %q: %s is not the SIP domain of the customer %q; leave it out, or give it to the customer first", name, domain, c.Name),
+			"username", "foreign-domain", "domain", domain)
 	}
 	u, err := d.SIPUser(ctx, d.Realm, qualified)
 	if !errors.Is(err, store.ErrNotFound) {
@@ -53,7 +55,8 @@ func checkNewName(ctx context.Context, d *drafts.Draft, username string) error {
 		return nil
 	}
 	if strings.EqualFold(name, store.Anonymous) || isExtension(name) && office.CheckNotEmergency(d.Country, name) != nil {
-		return problem.New(http.StatusUnprocessableEntity, "username %q: it is an emergency number, or reserved; choose another", name)
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"username %q: it is an emergency number, or reserved; choose another", name), "username", "taken")
 	}
 	if _, err := d.SIPUser(ctx, domain, name); err == nil {
 		return problem.New(http.StatusConflict, "an earlier release has stored %s with the realm %s, in which it cannot register; "+
@@ -98,8 +101,9 @@ func ChosenUsername(c store.Customer, name string) (string, error) {
 		return customerUsername(c.ID, name)
 	}
 	if local := store.LocalName(name); !isExtension(local) && !customerUsernames.MatchString(local) {
-		return "", problem.New(http.StatusUnprocessableEntity, "username %q: write up to %d digits, or a letter and then up to 39 letters, "+
-			"digits, dots, hyphens and underscores", problem.Excerpt(name), store.MaxExtension)
+		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"username %q: write up to %d digits, or a letter and then up to 39 letters, "+
+				"digits, dots, hyphens and underscores", problem.Excerpt(name), store.MaxExtension), "username", "username")
 	}
 	return name, nil
 }

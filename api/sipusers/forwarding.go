@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -104,15 +105,17 @@ func (h userSettings) editForwarding(ctx context.Context, in *struct {
 	b, before := in.Body, h.forwardingView(customer, u)
 	checked := map[dialplan.ForwardCondition]string{}
 	for _, rule := range []struct {
-		when dialplan.ForwardCondition
-		to   *string
+		when  dialplan.ForwardCondition
+		to    *string
+		field string
 	}{
-		{dialplan.ForwardAlways, b.Always}, {dialplan.ForwardBusy, b.Busy}, {dialplan.ForwardNoAnswer, b.NoAnswer},
-		{dialplan.ForwardUnregistered, b.Unregistered}, {dialplan.ForwardMobile, b.Mobile},
+		{dialplan.ForwardAlways, b.Always, "always"}, {dialplan.ForwardBusy, b.Busy, "busy"},
+		{dialplan.ForwardNoAnswer, b.NoAnswer, "noAnswer"}, {dialplan.ForwardUnregistered, b.Unregistered, "unregistered"},
+		{dialplan.ForwardMobile, b.Mobile, "mobile"},
 	} {
 		if rule.to != nil {
 			if checked[rule.when], err = h.checkDestination(ctx, u, rule.when, strings.TrimSpace(*rule.to)); err != nil {
-				return nil, err
+				return nil, refusal.At(err, rule.field)
 			}
 		}
 	}
@@ -137,10 +140,11 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, whe
 		err = fmt.Errorf("%w%s", err, h.colleagueHint(ctx, u, to))
 	}
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
-		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, refusalReason(ctx, err))
+		reason := refusalReason(ctx, err)
+		err = refusal.From(problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, reason), "", reason)
 	}
 	if err == nil && when == dialplan.ForwardMobile {
-		err = outbound.CheckMobile(target)
+		err = refusal.Mark(outbound.CheckMobile(target), "", "phone-number")
 	}
 	return target.Dialable(to), err
 }
@@ -158,14 +162,17 @@ func (h userSettings) colleagueHint(ctx context.Context, u store.SIPUser, typed 
 }
 
 // refusalReason tells a SIP user nothing of its customer's account or of the operator's routes.
-func refusalReason(ctx context.Context, err error) string {
+func refusalReason(ctx context.Context, err error) error {
+	if errors.Is(err, rights.ErrCallsOut) {
+		err = refusal.Mark(err, "", "no-outside-calls")
+	}
 	switch {
 	case auth.CallerOf(ctx).Role != auth.RoleUser:
-		return err.Error()
+		return err
 	case errors.Is(err, rights.ErrCallsOut):
-		return rights.AskForCallsOut
+		return refusal.From(errors.New(rights.AskForCallsOut), "", err)
 	}
-	return "check the number, or ask your administrator"
+	return refusal.Mark(errors.New("check the number, or ask your administrator"), "", "destination-refused")
 }
 
 func (h userSettings) getSpeedDials(ctx context.Context, in *lookup.InUser) (*rest.Reply[v1.SpeedDials], error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/office"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -92,7 +93,8 @@ func checkExtension(ctx context.Context, d *drafts.Draft, u store.SIPUser) error
 	}
 	other, err := d.Account(ctx, store.Scope{}, namesake.AccountID)
 	if err == nil && other.CustomerID == own.CustomerID {
-		return problem.New(http.StatusConflict, "extension %q: it is the name of another SIP user; choose another", u.Extension)
+		return refusal.Mark(problem.New(http.StatusConflict,
+			"extension %q: it is the name of another SIP user; choose another", u.Extension), "extension", "taken")
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/pbx"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -71,7 +72,8 @@ func setFallback(country telephone.Country, p *store.PBX, text *string) error {
 	}
 	number, err := country.Typed(*text)
 	if err != nil || len(number) <= store.MaxExtension || strings.ContainsAny(number, "*#") {
-		return problem.New(http.StatusUnprocessableEntity, "fallback number %q: write a whole telephone number, such as +49 171 1234567", *text)
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"fallback number %q: write a whole telephone number, such as +49 171 1234567", *text), "pbxFallback", "phone-number")
 	}
 	p.Fallback = number
 	return nil

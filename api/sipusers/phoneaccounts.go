@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -45,7 +46,8 @@ func registerPhoneAccounts(s *rest.Server) {
 // checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.
 func checkSelfService(ctx context.Context, limit int) error {
 	if limit == 0 && !auth.CallerOf(ctx).Administers() {
-		return problem.New(http.StatusForbidden, "customers cannot add or remove SIP users, or reset passwords; ask the operator")
+		return refusal.Mark(problem.New(http.StatusForbidden,
+			"customers cannot add or remove SIP users, or reset passwords; ask the operator"), "", "ask-operator")
 	}
 	return nil
 }
@@ -100,7 +102,8 @@ func userToAdd(ctx context.Context, d *drafts.Draft, account, name string) (u st
 	if u, err = UserToPut(ctx, d, a, name, ""); errors.Is(err, store.ErrNotFound) {
 		return u, nil
 	}
-	return u, cmp.Or[error](err, problem.New(http.StatusConflict, "the username %q is taken; choose another", name))
+	return u, cmp.Or[error](err, refusal.Mark(problem.New(http.StatusConflict, "the username %q is taken; choose another", name),
+		"username", "taken"))
 }
 
 // MayManage reports whether the caller may add and remove SIP users at all.
@@ -116,7 +119,8 @@ func (h UserResource) CheckMayAdd(ctx context.Context) error {
 	}
 	users, err := h.store.SIPUsersOf(ctx, caller.Scope, store.Page{Limit: limit})
 	if err == nil && len(users) >= limit {
-		err = problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit)
+		err = refusal.Mark(problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit),
+			"", "limit", "max", limit)
 	}
 	return err
 }
@@ -129,8 +133,9 @@ func customerUsername(customer store.CustomerID, name string) (string, error) {
 	hash := sha256.Sum256([]byte(customer))
 	suffix := "." + strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:6])
 	if name = strings.TrimSuffix(name, suffix); !customerUsernames.MatchString(name) {
-		return "", problem.New(http.StatusUnprocessableEntity,
-			"username %q: begin with a letter, and write up to 40 letters, digits, dots, hyphens and underscores", problem.Excerpt(name))
+		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"username %q: begin with a letter, and write up to 40 letters, digits, dots, hyphens and underscores", problem.Excerpt(name)),
+			"username", "username")
 	}
 	return name + suffix, nil
 }

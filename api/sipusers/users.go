@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -161,7 +162,8 @@ func setCalling(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIP
 	}
 	n, err := lookup.Number(ctx, d, d.Country, *b.Number)
 	if problem.Status(err) == http.StatusNotFound {
-		return problem.New(http.StatusUnprocessableEntity, "number %q: write one of the customer's own access numbers", *b.Number)
+		return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"number %q: write one of the customer's own access numbers", *b.Number), "number", "own-number")
 	}
 	u.Number = n.Number
 	return err
@@ -194,7 +196,7 @@ func PutUser(ctx context.Context, d *drafts.Draft, in *struct {
 		u.ID, u.CallsOut, err = store.NewUserID(), true, nil
 	} else if scope := auth.CallerOf(ctx).Scope; err == nil && scope.CustomerID != "" {
 		if _, err = d.Account(ctx, scope, u.AccountID); errors.Is(err, store.ErrNotFound) {
-			err = problem.New(http.StatusConflict, "the username %q is taken; choose another", in.Username)
+			err = refusal.Mark(problem.New(http.StatusConflict, "the username %q is taken; choose another", in.Username), "username", "taken")
 		}
 	}
 	if err != nil {

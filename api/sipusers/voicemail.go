@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
@@ -245,7 +246,7 @@ func (h mailboxes) addGreeting(ctx context.Context, in *struct {
 		}
 		switch err = h.boxes.SetGreeting(ctx, box, sound.PCM); {
 		case errors.Is(err, mailbox.ErrNoSpeech):
-			return problem.New(http.StatusUnprocessableEntity, "%s; upload one with speech", err)
+			return refusal.Mark(problem.New(http.StatusUnprocessableEntity, "%s; upload one with speech", err), "file", "file")
 		case errors.Is(err, clips.ErrDiskFull):
 			return problem.New(http.StatusServiceUnavailable, "the node's disk is nearly full; try again later")
 		}

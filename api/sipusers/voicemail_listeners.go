@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -81,7 +82,9 @@ func (h sharedMailboxes) colleague(ctx context.Context, customer store.CustomerI
 		u, err = h.replica.SIPUserByExtension(ctx, customer, name)
 	}
 	if errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.realm {
-		return u, problem.New(http.StatusUnprocessableEntity, "listener %.64q: write the name or the extension of a colleague", name)
+		return u, refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"listener %.64q: write the name or the extension of a colleague", name),
+			"listeners", "unknown-user", "name", problem.Excerpt(name))
 	}
 	return u, err
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -27,11 +28,13 @@ func (r Reach) CheckURL(address string) error {
 		return nil // the store reports this error
 	}
 	if u.Scheme == "http" || u.Scheme == "ws" {
-		return fmt.Errorf("%w URL %q: it must begin with %ss://, because the data is confidential", store.ErrInvalid, address, u.Scheme)
+		return refusal.Mark(
+			fmt.Errorf("%w URL %q: it must begin with %ss://, because the data is confidential", store.ErrInvalid, address, u.Scheme),
+			"", "url-scheme", "scheme", u.Scheme+"s://")
 	}
 	if a, err := netip.ParseAddr(u.Hostname()); err == nil {
 		if err := r.check(a); err != nil {
-			return fmt.Errorf("%w URL %q: %w", store.ErrInvalid, address, err)
+			return refusal.Mark(fmt.Errorf("%w URL %q: %w", store.ErrInvalid, address, err), "", "url-private")
 		}
 	}
 	return nil

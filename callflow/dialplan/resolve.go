@@ -8,17 +8,19 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-
-	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // Refusals. ErrUnknown, ErrUntrusted and ErrNumberAtCarrier come together with store.ErrInvalid, as does a malformed destination.
 var (
-	ErrUnknown         = errors.New("the customer has no such user, and it is no number that can be called")
-	ErrEmergency       = errors.New("emergency numbers cannot be called from here; dial them directly from a phone")
-	ErrNoRoute         = errors.New("no carrier takes calls to this number; the operator must add a route")
+	ErrUnknown = refusal.Mark(errors.New("the customer has no such user, and it is no number that can be called"),
+		"", "destination-unknown")
+	ErrEmergency = refusal.Mark(errors.New("emergency numbers cannot be called from here; dial them directly from a phone"),
+		"", "emergency-number")
+	ErrNoRoute         = refusal.Mark(errors.New("no carrier takes calls to this number; the operator must add a route"), "", "no-route")
 	ErrUntrusted       = errors.New("its host is not one of the trusted hosts, which an operator sets")
 	ErrNumberAtCarrier = errors.New("it is a telephone number at a carrier; use a target of type phone")
 )

@@ -1,6 +1,7 @@
 package refusal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 )
@@ -20,11 +21,12 @@ func (e *Error) Error() string { return e.err.Error() }
 func (e *Error) Unwrap() error { return e.err }
 
 // Mark returns err with a field and a code, or nil if err is nil. The values are pairs of a name and a string or number.
+// An empty field keeps the one that err has.
 func Mark(err error, field, code string, values ...any) error {
 	if err == nil {
 		return nil
 	}
-	marked := &Error{Field: field, Code: code, Values: map[string]any{}, err: err}
+	marked := &Error{Field: cmp.Or(field, Of(err).Field), Code: code, Values: map[string]any{}, err: err}
 	for i := 0; i+1 < len(values); i += 2 {
 		marked.Values[fmt.Sprint(values[i])] = values[i+1]
 	}
@@ -32,13 +34,21 @@ func Mark(err error, field, code string, values ...any) error {
 }
 
 // At sets the field of err and keeps its code. It is for the callers of a parser, which does not know where its input came from.
-func At(err error, field string) error {
+func At(err error, field string) error { return From(err, field, err) }
+
+// From is At for an error that quotes its cause without wrapping it. The code is that of the cause.
+func From(err error, field string, cause error) error {
 	if err == nil {
 		return nil
 	}
-	marked := &Error{Field: field, err: err}
-	if inner, ok := errors.AsType[*Error](err); ok {
-		marked.Code, marked.Values = inner.Code, inner.Values
+	mark := Of(cause)
+	return &Error{Field: cmp.Or(field, mark.Field), Code: mark.Code, Values: mark.Values, err: err}
+}
+
+// Of returns the outermost mark of err. Its fields are empty if err has none.
+func Of(err error) Error {
+	if marked, ok := errors.AsType[*Error](err); ok {
+		return *marked
 	}
-	return marked
+	return Error{err: err}
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Limits of a schedule.
@@ -24,25 +26,27 @@ func (s Schedule) Read() (Schedule, error) {
 	}
 	zone, err := ZoneNamed(s.Zone)
 	if err != nil {
-		return s, fmt.Errorf("time zone %q: write its name, such as Europe/Berlin or America/New_York", s.Zone)
+		return s, refusal.Mark(fmt.Errorf("time zone %q: write its name, such as Europe/Berlin or America/New_York", s.Zone),
+			"schedule.zone", "time-zone")
 	}
 	s.Zone = zone.String()
 	start, err := readTime(s.Start, zone)
 	if err != nil {
-		return s, fmt.Errorf("start: %w", err)
+		return s, refusal.Mark(fmt.Errorf("start: %w", err), "schedule.start", "date-time")
 	}
 	if start.Year() < firstYear {
-		return s, fmt.Errorf("start: the year is %d; write a date from %d on", start.Year(), firstYear)
+		return s, refusal.Mark(fmt.Errorf("start: the year is %d; write a date from %d on", start.Year(), firstYear),
+			"schedule.start", "past")
 	}
 	s.Start = start.Format(clockLayout)
 	rule, last, err := readRule(s.Repeat, start, zone)
 	if err != nil {
-		return s, fmt.Errorf("repeat: %w", err)
+		return s, refusal.At(fmt.Errorf("repeat: %w", err), "schedule.repeat")
 	}
 	s.Repeat = rule
 	if s.Until != "" {
 		if last, err = readDay(s.Until); err != nil {
-			return s, fmt.Errorf("until: %w", err)
+			return s, refusal.Mark(fmt.Errorf("until: %w", err), "schedule.until", "date")
 		}
 	}
 	s.Until = ""
@@ -53,7 +57,7 @@ func (s Schedule) Read() (Schedule, error) {
 	for _, text := range s.Except {
 		day, err := readDay(text)
 		if err != nil {
-			return s, fmt.Errorf("except: %w", err)
+			return s, refusal.Mark(fmt.Errorf("except: %w", err), "schedule.except", "date")
 		}
 		excepted = append(excepted, day.Format(time.DateOnly))
 	}
@@ -77,15 +81,17 @@ func (s Schedule) Validate() error {
 	}
 	switch {
 	case s.Length < time.Minute || s.Length > maxLength:
-		return fmt.Errorf("length %v: a conference lasts a minute to 7 days", s.Length)
+		return refusal.Mark(fmt.Errorf("length %v: a conference lasts a minute to 7 days", s.Length),
+			"schedule.lengthSeconds", "schedule-length")
 	case s.Early < 0 || s.Early > maxEarly:
 		return fmt.Errorf("early %v: callers may join at most 24 hours before the start", s.Early)
 	case s.Warning < 0 || s.Warning >= s.Length:
-		return fmt.Errorf("warning %v: it must fall within the conference, which lasts %v", s.Warning, s.Length)
+		return refusal.Mark(fmt.Errorf("warning %v: it must fall within the conference, which lasts %v", s.Warning, s.Length),
+			"schedule.warningSeconds", "schedule-warning")
 	case len(s.Except) > maxExcepts:
 		return fmt.Errorf("except: %d dates; write %d at most", len(s.Except), maxExcepts)
 	case s.Repeat == "" && (s.Until != "" || len(s.Except) > 0):
-		return errors.New("until and except are for conferences that repeat")
+		return refusal.Mark(errors.New("until and except are for conferences that repeat"), "schedule.repeat", "schedule-once")
 	}
 	return s.validateDays()
 }
@@ -106,11 +112,16 @@ func (s Schedule) validateDays() error {
 		at, more := next()
 		switch {
 		case i == 0 && !more:
-			return fmt.Errorf("the rule yields no conference from %s on, within the %d years that are searched", s.Start, searchYears)
+			return refusal.Mark(
+				fmt.Errorf("the rule yields no conference from %s on, within the %d years that are searched", s.Start, searchYears),
+				"schedule.until", "schedule-empty")
 		case i == 0 && !at.Equal(start):
-			return fmt.Errorf("the start is a %s, %s, but by its rule the first conference is on %s, %s: change one of them", start.Weekday(), start.Format(time.DateOnly), at.Weekday(), at.Format(time.DateOnly))
+			return refusal.Mark(
+				fmt.Errorf("the start is a %s, %s, but by its rule the first conference is on %s, %s: change one of them", start.Weekday(), start.Format(time.DateOnly), at.Weekday(), at.Format(time.DateOnly)),
+				"schedule.start", "schedule-start")
 		case more && i > 0 && at.Sub(before) < s.Length:
-			return fmt.Errorf("length %v: the next conference begins after %v", s.Length, at.Sub(before))
+			return refusal.Mark(fmt.Errorf("length %v: the next conference begins after %v", s.Length, at.Sub(before)),
+				"schedule.lengthSeconds", "schedule-overlap")
 		}
 		if more && len(missing) > 0 && at.Format(time.DateOnly) == missing[0] {
 			missing = missing[1:]
@@ -121,7 +132,8 @@ func (s Schedule) validateDays() error {
 				return nil
 			}
 		case !more || at.Format(time.DateOnly) > missing[0]:
-			return fmt.Errorf("except %s: there is no conference on that day", missing[0])
+			return refusal.Mark(fmt.Errorf("except %s: there is no conference on that day", missing[0]),
+				"schedule.except", "schedule-except", "date", missing[0])
 		case at.Year() > start.Year()+checkedYears:
 			return fmt.Errorf("except %s: the limit is %d years after the start", missing[0], checkedYears)
 		}

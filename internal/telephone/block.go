@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/nyaruka/phonenumbers"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // MaxBlock is how many numbers a block may have.
@@ -121,7 +123,7 @@ func (c Country) checkSingle(text string) error {
 	case fraction.MatchString(text):
 		return fmt.Errorf("%q has decimals; write the number without them, and in a spreadsheet format its column as text", text)
 	case continued.MatchString(text):
-		return fmt.Errorf("%q has more than one number, or a remark; write one number alone", text)
+		return refusal.Mark(fmt.Errorf("%q has more than one number, or a remark; write one number alone", text), "", "phone-number")
 	}
 	return nil
 }

@@ -6,13 +6,15 @@ import (
 	"strings"
 
 	"github.com/nyaruka/phonenumbers"
+
+	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS. It refuses a block or a list.
 func (c Country) Typed(text string) (string, error) {
 	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
 	if extension != "" {
-		return "", fmt.Errorf("%q has an extension; write the number without it", text)
+		return "", refusal.Mark(fmt.Errorf("%q has an extension; write the number without it", text), "", "phone-number")
 	}
 	if err := c.checkSingle(text); err != nil {
 		return "", err
@@ -23,17 +25,20 @@ func (c Country) Typed(text string) (string, error) {
 	n := c.Read(phone)
 	switch {
 	case !n.Known():
-		return "", fmt.Errorf("%q is not a telephone number; write it like +1 866 555 2637, or its digits as the carrier sends them", text)
+		return "", refusal.Mark(
+			fmt.Errorf("%q is not a telephone number; write it like +1 866 555 2637, or its digits as the carrier sends them", text),
+			"", "phone-number")
 	case strings.ContainsAny(n.Key(), "*#"):
-		return "", fmt.Errorf("%q has * or #, which no carrier sends; write the digits alone", text)
+		return "", refusal.Mark(fmt.Errorf("%q has * or #, which no carrier sends; write the digits alone", text), "", "phone-number")
 	case n.global == "":
 		return n.dialled, nil
 	}
 	// Some write +44 (0)20, with a zero that is not dialled after the country code.
 	whole, err := phonenumbers.Parse("+"+n.global, "")
 	if err != nil || !possible(whole) {
-		return "", fmt.Errorf("%q has the wrong length for its country, or there is no such country; check it, or leave the plus "+
-			"sign out if the carrier sends it so", text)
+		return "", refusal.Mark(
+			fmt.Errorf("%q has the wrong length for its country, or there is no such country; check it, or leave the plus "+
+				"sign out if the carrier sends it so", text), "", "phone-length")
 	}
 	return e164(whole), nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -41,7 +42,8 @@ func (l Listeners) Names(b Box) []string {
 // Set replaces a mailbox's listeners by some users of its customer.
 func (l Listeners) Set(b Box, users []store.SIPUser) error {
 	if len(users) > MaxListeners {
-		return fmt.Errorf("%w listeners: name at most %d", store.ErrInvalid, MaxListeners)
+		return refusal.Mark(fmt.Errorf("%w listeners: name at most %d", store.ErrInvalid, MaxListeners),
+			"listeners", "max-items", "max", MaxListeners)
 	}
 	names := map[string]string{}
 	for _, u := range users {

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/office/mailbox/menu"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -20,7 +21,8 @@ func (m *Mailboxes) HasPIN(b Box) bool {
 // SetPIN stores the hash of a new PIN.
 func (m *Mailboxes) SetPIN(b Box, pin string) error {
 	if len(pin) < menu.MinPIN || len(pin) > menu.MaxPIN || strings.Trim(pin, "0123456789") != "" {
-		return fmt.Errorf("%w PIN: write %d to %d digits", store.ErrInvalid, menu.MinPIN, menu.MaxPIN)
+		return refusal.Mark(fmt.Errorf("%w PIN: write %d to %d digits", store.ErrInvalid, menu.MinPIN, menu.MaxPIN),
+			"pin", "pin", "min", menu.MinPIN, "max", menu.MaxPIN)
 	}
 	hash, err := bcrypt.GenerateFromPassword([]byte(pin), bcrypt.DefaultCost)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -68,11 +69,12 @@ func Notations(country telephone.Country, typed string) ([]string, error) {
 	}
 	key, err := country.Typed(text)
 	if err != nil {
-		return nil, fmt.Errorf("%w number: %w", store.ErrInvalid, err)
+		return nil, refusal.Mark(fmt.Errorf("%w number: %w", store.ErrInvalid, err), "number", "phone-number")
 	}
 	if len(key) < minDigits || len(key) > maxDigits {
-		return nil, fmt.Errorf("%w number: write a whole one, of %d to %d digits; an extension is not one, so name its user or customer",
-			store.ErrInvalid, minDigits, maxDigits)
+		return nil, refusal.Mark(
+			fmt.Errorf("%w number: write a whole one, of %d to %d digits; an extension is not one, so name its user or customer",
+				store.ErrInvalid, minDigits, maxDigits), "number", "phone-number")
 	}
 	return slices.AppendSeq([]string{"+" + key, "00" + key, "011" + key}, country.Read("+"+key).Forms()), nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -46,7 +47,7 @@ func (s *Store) PutCallbackPhone(ctx context.Context, p store.CallbackPhone) err
 		next, old := p, any(nil)
 		if len(own) > 0 {
 			if own[0].AccountID != p.AccountID {
-				return fmt.Errorf("%w: another account of the customer has the number", store.ErrConflict)
+				return refusal.Mark(fmt.Errorf("%w: another account of the customer has the number", store.ErrConflict), "number", "taken")
 			}
 			old, next.CreatedAt, next.Ungranted = own[0], own[0].CreatedAt, p.Ungranted && own[0].Ungranted
 			if err := deleteCallback(ctx, q, own[0]); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -19,7 +20,9 @@ func namedCodes(r store.Room) []namedCode {
 }
 
 func codeTaken(name, space string) error {
-	return fmt.Errorf("%w: the %s code is taken in code space %q; choose another, or a random one", store.ErrConflict, name, space)
+	return refusal.Mark(
+		fmt.Errorf("%w: the %s code is taken in code space %q; choose another, or a random one", store.ErrConflict, name, space),
+		name+"Code", "code-taken")
 }
 
 func (s *Store) RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error) {

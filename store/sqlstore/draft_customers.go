@@ -5,8 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -162,5 +164,6 @@ func repeated[T any, ID ~string](d *draft, t *table[T], id ID) bool {
 }
 
 func errTaken(what string) error {
-	return fmt.Errorf("%w: %s is taken; choose another", store.ErrConflict, what)
+	return refusal.Mark(fmt.Errorf("%w: %s is taken; choose another", store.ErrConflict, what),
+		store.FieldPath(strings.TrimPrefix(what, "the ")), "taken")
 }

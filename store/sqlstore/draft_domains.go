@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -85,7 +86,9 @@ func (p *domainDraft) checkUserDomain(old, u store.SIPUser, owner store.Customer
 		namesake = u.LocalName()
 	}
 	if other, _ := p.d.users.get(key{u.Realm, namesake}); namesake != old.Username && p.d.owned(other).CustomerID == owner {
-		return fmt.Errorf("%w: the customer has the SIP user %s; rename that one, or choose another name", store.ErrConflict, namesake)
+		return refusal.Mark(
+			fmt.Errorf("%w: the customer has the SIP user %s; rename that one, or choose another name", store.ErrConflict, namesake),
+			"username", "taken")
 	}
 	return nil
 }

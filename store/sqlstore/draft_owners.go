@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -80,8 +81,8 @@ func (p *ownerDraft) SetRoomOwner(ctx context.Context, r store.Room, id store.Pe
 			return failed(store.ErrNotFound, "person %s", id)
 		}
 		if len(owned) >= store.MaxOwnedRooms {
-			return fmt.Errorf("%w: %s has %d rooms, which is the limit; remove those of past meetings, whose recordings stay",
-				store.ErrConflict, person.Name, len(owned))
+			return refusal.Mark(fmt.Errorf("%w: %s has %d rooms, which is the limit; remove those of past meetings, whose recordings stay",
+				store.ErrConflict, person.Name, len(owned)), "", "owns-rooms", "name", person.Name)
 		}
 		p.owners.put(roomOwner{r.ID, id})
 	}

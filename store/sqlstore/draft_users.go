@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -189,11 +190,14 @@ func (p *userDraft) checkName(old, u store.SIPUser) error {
 			group, taken = firstOf(p.groupsByExtension.rows(k))
 		}
 		if other, found := firstOf(p.byExtension.rows(k)); found && other.Address() != old.Address() {
-			return fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, name, other.Username)
+			return refusal.Mark(
+				fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, name, other.Username),
+				"username", "taken-by", "name", other.LocalName())
 		}
 	}
 	if taken {
-		return fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, name, group.Name)
+		return refusal.Mark(fmt.Errorf("%w: %s leads to the group %s; choose another name", store.ErrConflict, name, group.Name),
+			"username", "taken-by", "name", group.Name)
 	}
 	return nil
 }
@@ -212,7 +216,8 @@ func (p *userDraft) checkNumber(old, u store.SIPUser) error {
 		owner = room.CustomerID
 	}
 	if owner == "" || owner != account.CustomerID {
-		return fmt.Errorf("%w number %s: write one of the customer's own access numbers", store.ErrInvalid, u.Number)
+		return refusal.Mark(fmt.Errorf("%w number %s: write one of the customer's own access numbers", store.ErrInvalid, u.Number),
+			"number", "own-number")
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -93,5 +94,6 @@ func (s *Store) SearchSIPUsers(ctx context.Context, search store.UserSearch) ([]
 }
 
 func errExtensionTaken(extension, kind, name string) error {
-	return fmt.Errorf("%w: the %s %s has the extension %s; choose another", store.ErrConflict, kind, name, extension)
+	return refusal.Mark(fmt.Errorf("%w: the %s %s has the extension %s; choose another", store.ErrConflict, kind, name, extension),
+		"extension", "taken-by", "name", store.LocalName(name))
 }

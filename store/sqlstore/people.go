@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -55,7 +56,8 @@ const hasEmail = "(email = $1 OR shared_email = $1 AND email = id || '" + placeh
 // emailColumns returns the values of email and shared_email for a person. ErrConflict: its customer has the address already.
 func emailColumns(ctx context.Context, q querier, p store.Person) (email, shared string, err error) {
 	if strings.HasSuffix(p.Email, placeholderDomain) {
-		return "", "", fmt.Errorf("%w e-mail address %q: this domain does not exist", store.ErrInvalid, p.Email)
+		return "", "", refusal.Mark(fmt.Errorf("%w e-mail address %q: this domain does not exist", store.ErrInvalid, p.Email),
+			"email", "email", "text", p.Email)
 	}
 	others, err := rows(ctx, q, scanPerson, "SELECT "+personColumns+" FROM person WHERE "+hasEmail+" AND id <> $2", p.Email, p.ID)
 	switch {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -52,7 +53,9 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 			old = h
 		}
 		if total > store.MaxPromptLength || old == nil && len(have) >= store.MaxPrompts {
-			return fmt.Errorf("%w: a customer may have %d prompts of %v in all, and would have more; remove some", store.ErrInvalid, store.MaxPrompts, store.MaxPromptLength)
+			return refusal.Mark(
+				fmt.Errorf("%w: a customer may have %d prompts of %v in all, and would have more; remove some", store.ErrInvalid, store.MaxPrompts, store.MaxPromptLength),
+				"", "prompts-full")
 		}
 		if _, err := insert(ctx, q, "customer_prompt", promptColumns, "", p.ID, p.CustomerID, optional(p.RoomID), p.Name, p.Language, p.File, p.Length.Microseconds(), micros(p.CreatedAt)); err != nil {
 			return err

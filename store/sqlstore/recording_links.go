@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -39,7 +40,8 @@ func (r recordingLinks) Create(ctx context.Context, l store.RecordingLink) error
 			return err
 		}
 		if int(others) >= r.most {
-			return conflictError(fmt.Sprintf("it has %d links, which is the limit; revoke one first", r.most))
+			return refusal.Mark(conflictError(fmt.Sprintf("it has %d links, which is the limit; revoke one first", r.most)),
+				"", "limit", "max", r.most)
 		}
 		n, err := insert(ctx, q, recordingLinkTable, recordingLinkColumns, "ON CONFLICT (id) DO NOTHING", recordingLinkRow(l)...)
 		if err != nil || n == 0 {

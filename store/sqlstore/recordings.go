@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -79,7 +80,7 @@ func (s *Store) RemoveRecording(ctx context.Context, sc store.Scope, id store.Re
 			return q.gone(err)
 		}
 		if r.StoppedAt.IsZero() {
-			return fmt.Errorf("%w: it is in progress; stop it first", store.ErrInUse)
+			return refusal.Mark(fmt.Errorf("%w: it is in progress; stop it first", store.ErrInUse), "", "recording-active")
 		}
 		if err := auditChange(ctx, q, r, nil); err != nil {
 			return err

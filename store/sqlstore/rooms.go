@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -128,7 +129,7 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 		case len(old) == 0:
 			return q.gone(store.ErrNotFound)
 		case len(open) > 0:
-			return fmt.Errorf("%w: it has an active conference; end it first", store.ErrInUse)
+			return refusal.Mark(fmt.Errorf("%w: it has an active conference; end it first", store.ErrInUse), "", "conference-active")
 		}
 		counts := countChanges{}
 		for _, n := range numbers { // they will ask for codes

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -65,7 +66,8 @@ func (s *Store) CreateWebhook(ctx context.Context, w store.Webhook) error {
 			return err
 		}
 		if others >= store.MaxWebhooks {
-			return fmt.Errorf("%w: the customer has %d webhooks, and may have no more; remove one", store.ErrInvalid, others)
+			return refusal.Mark(fmt.Errorf("%w: the customer has %d webhooks, and may have no more; remove one", store.ErrInvalid, others),
+				"", "limit", "max", others)
 		}
 		n, err := insert(ctx, q, "webhook", webhookColumns, "ON CONFLICT (id) DO NOTHING",
 			w.ID, w.CustomerID, w.URL, w.Secret, strings.Join(events, " "), micros(w.CreatedAt), "")

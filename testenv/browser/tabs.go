@@ -32,10 +32,16 @@ func (b *Browser) NewTab() *Browser { b.t.Helper(); return b.attach() }
 // Duplicate opens the page in another tab, which gets a copy of its sessionStorage.
 func (b *Browser) Duplicate() *Browser {
 	b.t.Helper()
+	return b.OpenedBy(func() { b.Evaluate("void window.open(location.href)") })
+}
+
+// OpenedBy returns the tab that an action on the page opens.
+func (b *Browser) OpenedBy(action func()) *Browser {
+	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, pageTimeout)
 	defer cancel()
 	opened := chromedp.WaitNewTarget(ctx, func(info *target.Info) bool { return info.URL != "" })
-	b.Evaluate("void window.open(location.href)")
+	action()
 	select {
 	case id := <-opened:
 		return b.attach(chromedp.WithTargetID(id))

@@ -14,6 +14,8 @@
 //	editor.js   typed fields, and the dialogs to add, edit and remove an object
 //	choices.js  fields that choose between sets of fields, or several items
 //	dialogs.js  toast, ask, dialog
+//	fielderrors.js  errors beside their fields; problems.js and refusals.js word those of the API
+//	session.js  who the page belongs to, and the new sign-in when a session ends
 //	words.js    dates, durations, numbers, money
 //	i18n.js     t and rich, which translate a text by the catalogues in lang/; language.js, which all pages share
 //	brand.js    the name, logo and colour of the operator or a customer
@@ -48,6 +50,14 @@
 //
 // The function is not called again while it runs. Afterwards the page is reloaded, unless the function returned false.
 // An exception is shown to the user, so actions need no error handling. Forms have onsubmit, fields onchange and oninput.
+//
+// # Errors in forms
+//
+// An exception from a form or dialog is shown beside the input that it is about. The API names the field and a code (package refusal),
+// and refusals.js has a text for each code. The input is found by its name, or by the attribute data-field if the API's name differs. A
+// page's own checks throw a FieldError. The title of an input with a pattern is its error text.
+//
+// When the session ends while a page has inputs, requests wait until the same user has signed in again, and are then repeated.
 //
 // # Languages
 //

@@ -1,5 +1,7 @@
 // The REST API, asked as who has signed in: by a cookie, or with a token that is kept for this tab.
 
+import { t } from './i18n.js';
+
 const key = 'conclave-token';
 
 export const token = {
@@ -15,25 +17,52 @@ export const signedIn = session => { me = session; };
 /** isEmployee tells whether that is a member or a receptionist, who has only its own rooms. */
 export const isEmployee = () => me.role === 'member' || me.role === 'receptionist';
 
-/** Refused is an answer of 400 or more; its message is the API's, which says the fix. */
+/** Refused is an answer of 400 or more. Its message is for the user, and its detail is the API's own text. See problems.js for reasons. */
 export class Refused extends Error {
-  constructor(status, message) { super(message); this.status = status; }
+  /**
+   * @param {number} status
+   * @param {string} message
+   * @param {import('./problems.js').Reason[]} reasons
+   */
+  constructor(status, message, reasons = [], detail = message) {
+    super(message);
+    this.status = status;
+    this.reasons = reasons;
+    this.code = reasons[0]?.code;
+    this.detail = detail;
+  }
 }
 
-/** request asks the API, and returns what fetch does, unless that was refused. A body is sent as JSON, or as it is if it is a file. */
+/** signsIn tells whether a request works without a session, so that its 401 is about the credentials in it. */
+const signsIn = (method, path) => /^\/session\/(sip-user|provider|link|forgotten)$/.test(path) || path === '/session' && method !== 'GET';
+
+/** guard is set by session.js. Requests wait for ready; renew resolves to true if the user has signed in again. */
+export const guard = { ready: async () => {}, renew: async () => false };
+
+/** request is send within the session: if that has ended, it may wait for a new sign-in, and then repeats. */
 export async function request(method, path, body) {
+  if (signsIn(method, path)) return send(method, path, body);
+  await guard.ready();
+  try {
+    return await send(method, path, body);
+  } catch (e) {
+    if (e.status !== 401 || !await guard.renew()) throw e;
+    return send(method, path, body);
+  }
+}
+
+/** send asks the API, and returns what fetch does, unless that was refused. A body is sent as JSON, or as it is if it is a file. */
+export async function send(method, path, body, secret = token.get()) {
   const headers = {};
-  if (token.get()) headers.Authorization = 'Bearer ' + token.get();
+  if (secret) headers.Authorization = 'Bearer ' + secret;
   const file = body instanceof Blob;
   if (body !== undefined) headers['Content-Type'] = file ? 'application/octet-stream' : 'application/json';
-  const answer = await fetch('/api/v1' + path, { method, headers, body: file ? body : JSON.stringify(body), cache: 'no-store' });
+  const answer = await fetch('/api/v1' + path, { method, headers, body: file ? body : JSON.stringify(body), cache: 'no-store' })
+    .catch(cause => { throw new Error(t('The server cannot be reached. Check your connection.'), { cause }); });
   if (answer.ok) return answer;
-  let detail = answer.statusText;
-  try {
-    const problem = await answer.json();
-    detail = [problem.detail, ...(problem.errors ?? []).map(e => `${e.location}: ${e.message}`)].join('; ');
-  } catch { /* not the API's own words */ }
-  throw new Refused(answer.status, detail);
+  const problem = await answer.json().catch(() => null);
+  if (!problem?.detail) throw new Refused(answer.status, t('The server has answered with error {status}. Try again later.', answer));
+  throw (await import('./problems.js')).refusalOf(answer.status, problem);
 }
 
 async function ask(method, path, body) {

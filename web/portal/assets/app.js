@@ -7,6 +7,10 @@ import { icon } from './icons.js';
 import { pages } from './pages.js';
 import { toast } from './dialogs.js';
 import { localName } from './usernames.js';
+import { showErrors } from './fielderrors.js';
+import { t, translatePage } from './i18n.js';
+import { languageChoice } from './languagechoice.js';
+import { enter, signedOut } from './session.js';
 
 const every = 2000; // ms, for pages that say nothing else
 const lastRole = 'conclave-role';
@@ -69,9 +73,11 @@ async function show() {
     if (e instanceof Refused && e.status === 401) return signIn(token.get() ? e.message : '');
     if (e instanceof Refused && e.status < 500) { // it will be refused again
       tell('');
-      return patch(main, h('div', null, h('h1', null, 'This page cannot be shown'), h('p', null, e.message)));
+      return patch(main, h('div', null, h('h1', null, t('This page cannot be shown')), h('p', null, e.message)));
     }
-    tell(e instanceof Refused ? e.message : (loaded ? 'The page failed: ' : 'This node is not responding; retrying. ') + e.message);
+    if (e instanceof Refused) tell(e.message);
+    else if (loaded) failed(e.message);
+    else tell(t('This node is not responding; retrying.') + ' ' + e.message);
   }
   const pause = typeof view?.every === 'function' ? view.every(...of) : view?.every ?? every;
   if (pause && !document.hidden) timer = setTimeout(show, pause);
@@ -82,8 +88,11 @@ async function identify() {
   const last = localStorage.getItem(lastRole);
   if (last) begin({ role: last });
   const session = await get('/session');
-  if (!pages.some(p => p.roles.includes(session.role))) throw new Refused(401, `The portal has no pages for the role ${session.role}.`);
+  if (!pages.some(p => p.roles.includes(session.role))) {
+    throw new Refused(401, t('The portal has no pages for the role {role}.', session));
+  }
   localStorage.setItem(lastRole, session.role);
+  await enter(session);
   begin(session);
 }
 
@@ -99,8 +108,9 @@ function frame() {
   const entry = (p, i) => [p.group && p.group !== shown[i - 1]?.group && h('p', { class: 'group' }, p.group), item(p)];
   patch(menu, h('div', null, shown.map(entry), h('div', { class: 'who' },
     who.name && h('p', null, h('strong', null, who.kind === 'sip-user' ? localName(who.name) : who.name), who.customerName),
-    who.kind === 'person' || who.kind === 'sip-user' || token.get() ? button('Sign out', leave, { class: 'plain' }) : '')));
-  patch(document.getElementById('tabs'), h('div', null, shown.slice(0, tabs).map(item), h('button', { type: 'button', popovertarget: 'menu' }, icon('more'), 'More')));
+    who.kind === 'person' || who.kind === 'sip-user' || token.get() ? button(t('Sign out'), leave, { class: 'plain' }) : '',
+    who.role !== 'operator' && languageChoice())));
+  patch(document.getElementById('tabs'), h('div', null, shown.slice(0, tabs).map(item), h('button', { type: 'button', popovertarget: 'menu' }, icon('more'), t('More'))));
   mark(where().page);
 }
 
@@ -115,9 +125,11 @@ function mark(page) {
 /** tell says what is wrong; it is said once, for a screen reader would repeat it. */
 function tell(text) { if (notice.textContent !== text) notice.textContent = text; }
 
+const failed = problem => tell(t('The page failed: {problem}', { problem }));
+
 async function leave() {
   if (me?.sipUser) (await import('./phonesignin.js')).signOutPhones(me.sipUser);
-  if (!token.get()) await remove('/session');
+  if (!token.get()) await remove('/session').catch(e => { if (e.status !== 401) throw e; });
   signIn('');
 }
 
@@ -128,13 +140,14 @@ async function signIn(problem) {
   token.forget();
   localStorage.removeItem(lastRole);
   who = undefined;
+  signedOut();
   setView(undefined);
   const page = await (await import('./views/signin.js')).draw(problem);
   if (turn !== round) return;
   for (const part of [menu, document.getElementById('tabs')]) patch(part, h('div'));
   tell('');
-  patch(main, h('div', null, page));
-  setTitle('Sign in');
+  patch(main, h('div', null, page, h('div', { class: 'signin' }, languageChoice())));
+  setTitle(t('Sign in'));
   main.querySelector('input')?.focus();
 }
 
@@ -146,7 +159,9 @@ listen(async (work, event, element) => {
   try {
     if (await work(event, view) !== false && once) await show();
   } catch (e) {
-    toast(e.message, true);
+    if (e instanceof Refused && e.status === 401) return await show();
+    const rest = showErrors(element.closest('form'), e);
+    if (rest) toast(rest, true);
   } finally {
     element.removeAttribute('aria-busy');
   }
@@ -155,18 +170,18 @@ listen(async (work, event, element) => {
 if (!menu.togglePopover) { // Safari before 17
   document.addEventListener('click', ({ target }) => menu.classList.toggle('open', Boolean(target.closest('[popovertarget=menu]'))));
 }
-document.addEventListener('invalid', ({ target }) => target.closest('details')?.setAttribute('open', ''), true);
-window.addEventListener('error', event => tell('The page failed: ' + event.message));
-window.addEventListener('unhandledrejection', event => tell('The page failed: ' + event.reason));
+window.addEventListener('error', event => failed(event.message));
+window.addEventListener('unhandledrejection', event => failed(event.reason));
 window.addEventListener('hashchange', () => {
   if (location.hash && !location.hash.startsWith('#/')) return; // a place within the page
   menu.togglePopover?.(false);
   for (const failure of document.querySelectorAll('.toast.bad')) failure.remove(); // it was about the previous page
   setView(undefined);
-  patch(main, h('div', null, h('p', { class: 'wait' }, 'Loading …')));
+  patch(main, h('div', null, h('p', { class: 'wait' }, t('Loading …'))));
   window.scrollTo(0, 0);
   main.focus();
   show();
 });
 document.addEventListener('visibilitychange', () => { if (!document.hidden && who) show(); });
+translatePage();
 show();

@@ -2,6 +2,7 @@
 
 import { h, button } from './dom.js';
 import { t } from './i18n.js';
+import { showErrors } from './fielderrors.js';
 
 /** toast says what has been done, for a while; or what went wrong, until somebody has read it. It may offer to do something:
  * [word, function]. */
@@ -26,9 +27,10 @@ export function dialog(title, content, yes, danger, accept) {
     let data = null;
     const form = h('form', { onsubmit: async () => {
       const given = new FormData(form);
+      problem.textContent = '';
       try { await accept?.(given); } catch (e) {
-        problem.textContent = e.message;
-        problem.scrollIntoView({ block: 'nearest' });
+        problem.textContent = showErrors(form, e);
+        if (problem.textContent) problem.scrollIntoView({ block: 'nearest' });
         return false;
       }
       data = given;

@@ -47,22 +47,28 @@ export function patch(have, want) {
     if (keys.has(o.key)) named.set(o.key, o);
     else o.remove();
   }
-  let at = have.firstChild;
+  let at = drawn(have.firstChild);
   for (const n of now) {
     const o = n.key === undefined ? at : named.get(n.key);
     if (!o || o.key !== n.key) { have.insertBefore(n, at); continue; }
     if (o !== at) have.insertBefore(o, at);
-    at = o.nextSibling;
+    at = drawn(o.nextSibling);
     if (o.nodeType !== n.nodeType || o.nodeName !== n.nodeName) o.replaceWith(n);
     else if (o.nodeType === Node.TEXT_NODE) { if (o.data !== n.data) o.data = n.data; }
     else if (!o.own) { o.on = n.on; attributes(o, n); patch(o, n); }
   }
-  while (at) { const next = at.nextSibling; at.remove(); at = next; }
+  while (at) { const next = drawn(at.nextSibling); at.remove(); at = next; }
 }
+
+/** drawn skips the errors that fielderrors.js has put beside fields, so that they outlast a refresh. */
+const drawn = node => node?.className === 'field-error' && node.previousSibling ? drawn(node.nextSibling) : node;
 
 const users = new Set(['open', 'hidden', 'aria-busy']); // attributes that tell what somebody does with an element
 
 function attributes(have, want) {
+  if (have.hasAttribute('aria-errormessage')) {
+    for (const name of ['aria-invalid', 'aria-errormessage', 'aria-describedby']) want.setAttribute(name, have.getAttribute(name));
+  }
   for (const { name } of [...have.attributes]) if (!want.hasAttribute(name) && !users.has(name)) have.removeAttribute(name);
   for (const { name, value } of want.attributes) if (have.getAttribute(name) !== value) have.setAttribute(name, value);
 }

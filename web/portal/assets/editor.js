@@ -1,11 +1,12 @@
 // Forms for the API's objects: fields whose values have the API's types, and the dialogs to add, edit and remove an object.
 
-import { get, Refused, remove } from './api.js';
+import { get, remove } from './api.js';
 import { ask, dialog, toast } from './dialogs.js';
 import { h } from './dom.js';
 import { choice, field, lines, tick } from './forms.js';
 import { query } from './listing.js';
 import { t } from './i18n.js';
+import { FieldError } from './fielderrors.js';
 
 /** @typedef {Record<string, any>} Values an object of the API, or the body of a request */
 
@@ -40,7 +41,8 @@ export const amount = (label, name, attributes) => ({
   read: form => {
     const value = entered(form, name);
     if (/^-?[1-9]\d{0,2},\d{3}$/.test(value)) {
-      throw new Error(`${label}: ${value} is ambiguous. Write ${value.replace(',', '')} or ${value.replace(',', '.')}.`);
+      throw new FieldError(name, t('{value} is ambiguous. Write {whole} or {decimal}.',
+        { value, whole: value.replace(',', ''), decimal: value.replace(',', '.') }));
     }
     return { [name]: value.replace(',', '.') };
   },
@@ -137,30 +139,13 @@ export async function editObject(title, fields, object, save, verb = t('Save')) 
   /** @type {T | undefined} */
   let saved;
   await dialog(title, drawFields(fields, object), verb, false, async (/** @type {FormData} */ form) => {
-    try {
-      saved = await save(readFields(fields, form));
-    } catch (error) {
-      if (error instanceof Refused) error.message = pointToInputs(error.message);
-      throw error;
-    }
+    saved = await save(readFields(fields, form));
   });
   for (const warning of /** @type {{warnings?: string[]} | undefined} */ (saved)?.warnings ?? []) {
     toast(t('Warning: {warning}.', { warning }), true);
   }
   return saved;
 }
-
-/**
- * pointToInputs replaces the API's names of fields in an error by the labels of their inputs, and moves the focus there.
- * @param {string} message
- */
-const pointToInputs = message => message.replace(/(?<=^|; )(?:\w+\.)*(\w+)(?:\[\d+\])?(?=: )/g, (whole, name) => {
-  const input = document.querySelector(`dialog[open] label > [name="${name}"]`);
-  if (!(input instanceof HTMLElement)) return whole;
-  input.closest('details')?.setAttribute('open', '');
-  input.focus();
-  return [...input.parentElement?.childNodes ?? []].find(node => node instanceof Text)?.textContent ?? whole;
-});
 
 /**
  * removeObject asks first, and reports whether the object was removed.

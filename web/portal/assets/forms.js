@@ -23,7 +23,7 @@ export const tick = (label, name, on, { says, ...attributes } = {}) => h('div', 
 /** group is a part of a form with a title of its own. */
 export const group = (title, ...fields) => h('fieldset', { class: 'panel' }, h('legend', null, h('h2', null, title)), fields);
 
-/** fold is a group that opens when somebody wants it; app.js opens it if something in it is wrong. */
+/** fold is a group that opens when somebody wants it; fielderrors.js opens it if something in it is wrong. */
 export const fold = (title, ...fields) => h('details', { class: 'panel' }, h('summary', null, h('h2', null, title)), fields);
 
 /** changed is what is different between two settings, or undefined. */

@@ -12,6 +12,11 @@ export let language = [new URLSearchParams(location.search).get('lang') ?? '', p
 /** locale is for dates and numbers. It has the browser's region if that goes with the language. */
 export const locale = () => navigator.languages.find(tag => tag.split('-')[0] === language) ?? language;
 
+/** @param {string} code applies to this page only, and leaves the user's choice as it is */
+export function imposeLanguage(code) {
+  language = code;
+}
+
 /** @param {string} code */
 export function chooseLanguage(code) {
   language = code;

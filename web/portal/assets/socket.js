@@ -1,8 +1,9 @@
 // The API's WebSocket for commands and events (docs/integrator/switchboard.md). It reconnects by itself, resumes the events at its cursor,
 // and repeats the commands that have had no response.
 
-import { Refused, token } from './api.js';
+import { token } from './api.js';
 import { t } from './i18n.js';
+import { refusalOf } from './problems.js';
 
 const retryPause = 500, maxRetryPause = 5000; // ms
 const connectTimeout = 5000; // ms until the first heartbeat
@@ -141,6 +142,6 @@ export class Socket {
     }
     const pending = this.#pending.get(requestId);
     if (status === 503 && pending?.keyed) setTimeout(() => this.#transmit(requestId), retryPause); // the call may be failing over
-    else pending?.reject(new Refused(status, body.detail));
+    else pending?.reject(refusalOf(status, body));
   }
 }

@@ -1,5 +1,6 @@
 // Dates, spans of time, numbers and money, as who looks writes them.
 
+import './i18n.js'; // settles the language before the formats are made
 import { locale } from './language.js';
 
 const format = options => { const f = new Intl.DateTimeFormat(locale(), options); return at => f.format(new Date(at)); };

@@ -4,6 +4,7 @@ import { get, path } from '../api.js';
 import { h } from '../dom.js';
 import { query } from '../listing.js';
 import { link } from '../parts.js';
+import { FieldError } from '../fielderrors.js';
 
 /** @typedef {{id: string, name: string}} Customer */
 
@@ -32,9 +33,9 @@ export const customerNote = (customer, page) => customer && h('p', { class: 'sof
  * @returns {Promise<string>}
  */
 export async function customerId(name) {
-  if (!name) throw new Error('Choose a customer.');
+  if (!name) throw new FieldError('customer', 'Choose a customer.');
   const { items } = await get('/customers' + query({ name }));
   const customer = items.find((/** @type {{removedAt?: string}} */ c) => !c.removedAt);
-  if (!customer) throw new Error(`No customer is called ${name}. Choose one of the suggestions.`);
+  if (!customer) throw new FieldError('customer', `No customer is called ${name}. Choose one of the suggestions.`);
   return customer.id;
 }

@@ -3,6 +3,7 @@
 
 import { h } from '../dom.js';
 import { path } from '../api.js';
+import { t } from '../i18n.js';
 
 const search = 'search';
 
@@ -24,7 +25,7 @@ export const form = (page, ...fields) => h('form', { class: 'search panel', role
   if (location.hash === to) return true;
   location.hash = to;
   return false;
-} }, fields, h('button', { class: 'main' }, 'Search'));
+} }, fields, h('button', { class: 'main' }, t('Search')));
 
 /** span has the API's from and to for the days of a search, each whole, by the clock of who looks. */
 export function span(query) {

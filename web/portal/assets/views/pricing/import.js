@@ -74,7 +74,7 @@ async function send(tariff, file, options) {
     return await (await request('POST', `${path('tariffs', tariff.id, 'rates', 'import')}?${parameters}`, file)).json();
   } catch (e) {
     const unsent = 'The file could not be sent, or the node did not answer. If you have edited the file, choose it again.';
-    throw new Error(e instanceof Refused ? withLabels(e.message) : unsent, { cause: e });
+    throw new Error(e instanceof Refused ? withLabels(e.detail) : unsent, { cause: e });
   }
 }
 
