@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/brand"
 	"github.com/conclave-voice/conclave/api/callcontrol"
+	"github.com/conclave-voice/conclave/api/calllog"
 	"github.com/conclave-voice/conclave/api/captures"
 	"github.com/conclave-voice/conclave/api/carriers"
 	"github.com/conclave-voice/conclave/api/conferences"
@@ -58,7 +59,7 @@ func New(c backend.Config) http.Handler {
 		configfile.Register(s, stages, func(staged backend.Config) huma.API { return configuring(s, staged) })
 	}
 	for _, register := range []func(*rest.Server){
-		accounts.Register, applications.Register, audit.Register, callcontrol.Register, captures.Register, carriers.Register,
+		accounts.Register, applications.Register, audit.Register, callcontrol.Register, calllog.Register, captures.Register, carriers.Register,
 		conferences.Register, employees.Register, imports.Register, nodes.Register, numbers.Register, office.Register,
 		people.Register, personaldata.Register, pricing.Register, prompts.Register, recordings.Register,
 		rooms.Register, sipusers.Register, traces.Register, usage.Register,

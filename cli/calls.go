@@ -12,7 +12,7 @@ import (
 func callsCommand() *cobra.Command {
 	return group("calls", "Trace, make and control calls", "Every call that reaches a node leaves a trace, whatever its outcome.",
 		func(c *connection) []*cobra.Command {
-			return append(controlCommands(c), listCalls(c), showCall(c), connectNumbers(c))
+			return append(controlCommands(c), listCalls(c), showCall(c), showCallLog(c), showCallReport(c), connectNumbers(c))
 		})
 }
 

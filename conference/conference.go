@@ -71,7 +71,7 @@ func newConference(h *Host, a Admission) *Conference {
 		row: store.Conference{
 			ID: store.NewConferenceID(), RoomID: room.ID, CustomerID: room.CustomerID, AccountID: room.AccountID,
 			RoomName: room.Name, Kind: a.Kind, Focus: h.config.Place, Incarnation: h.config.Incarnation,
-			Epoch: a.Epoch, StartedAt: h.config.Clock.Now().UTC(),
+			Epoch: a.Epoch, StartedAt: h.config.Clock.Now().UTC(), TwoParty: PolicyOf(room).TwoParty,
 		},
 		opened: make(chan struct{}), over: make(chan struct{}), closed: make(chan struct{}),
 		seats: map[store.ParticipantID]*Seat{}, successorSeats: map[store.ParticipantID]*Seat{}, followers: map[store.Place]*follower{},

@@ -108,7 +108,7 @@ func TestUsersOwnPage(t *testing.T) {
 	e.Type("[name=pin]", "4711\r")
 	e.Shows("Hear greeting", "Remove PIN")
 
-	t.Log("his history has the call that he answered and his own, but not ann's call to the mailbox")
+	t.Log("his history has the call that he answered, his own, and ann's call to the mailbox")
 	must(t, bob.Dial(ctx, "101", n.SIP()))
 	rings(t, ctx, ann)
 	must(t, ann.Accept(ctx))
@@ -120,7 +120,7 @@ func TestUsersOwnPage(t *testing.T) {
 		text := e.Read("tbody")
 		return text, strings.Contains(text, "Outgoing") && strings.Contains(text, "Incoming") && !strings.Contains(text, "In progress")
 	})
-	if rows := e.Rows(); rows != 2 {
+	if rows := e.Rows(); rows != 3 {
 		t.Errorf("%d calls: %s", rows, e.Read("tbody"))
 	}
 	e.inspect("calls")

@@ -52,6 +52,7 @@ type Conference struct {
 	StartedAt   time.Time      `json:"StartedAt"`
 	EndedAt     time.Time      `json:"EndedAt,omitzero"`
 	EndReason   string         `json:"EndReason,omitempty"`
+	TwoParty    bool           `json:"TwoParty,omitzero"` // it is a phone call; 0.2.0 and earlier do not set it
 }
 
 // Participant is one stay of one caller in one conference. While LeftAt is zero
@@ -224,6 +225,8 @@ type Call struct {
 	Root Root `json:"Root,omitzero"`
 	// FromCarrier is set if a trusted network has delivered the call. Only operators may read its address.
 	FromCarrier bool `json:"FromCarrier,omitzero"`
+	// Handler has taken an inbound leg, or is HandlerMobile. Records of 0.2.0 and earlier lack it.
+	Handler Application `json:"Handler,omitempty"`
 }
 
 // NoUser is the Call.User of a call without a SIP user's phone. No user has that name.

@@ -216,4 +216,6 @@ type Page struct {
 	Search Search `json:"-"`
 	// WithDevices lists only the SIP users that have devices. It is not sent to other nodes.
 	WithDevices bool `json:"-"`
+	// WithoutCalls leaves two-party calls out of a list of conferences. It is not sent to other nodes.
+	WithoutCalls bool `json:"-"`
 }

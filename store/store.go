@@ -300,6 +300,8 @@ type Calls interface {
 	// Legs returns a leg with the others of its call and of the calls connected to that, by start time, as far as the scope has them.
 	// Of more than MaxLegs it prefers the answered ones, and sets cut.
 	Legs(ctx context.Context, s Scope, id CallID) (legs []TracedLeg, cut bool, err error)
+	// WholeCalls lists calls, the newest first. It pages like SearchCalls.
+	WholeCalls(ctx context.Context, f WholeCallFilter, p Page) (calls []WholeCall, next string, err error)
 	// SearchCalls lists the matching calls by start time. Each scan is bounded, so a page may be short or empty. next is the following
 	// Page.After, or empty at the end.
 	SearchCalls(ctx context.Context, s Scope, f CallFilter, p Page) (found []Call, next string, err error)

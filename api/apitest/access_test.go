@@ -194,6 +194,9 @@ func bodies(d tenantData) map[string]string {
 // queries returns the required query parameters of operations.
 func queries(d tenantData) map[string]string {
 	all := map[string]string{"add-prompt": "?name=welcome&customer=" + string(d.customer.ID)}
+	for _, id := range []string{"list-call-log", "export-call-log", "get-call-report"} {
+		all[id] = "?customer=" + string(d.customer.ID)
+	}
 	for _, k := range sheets.Kinds {
 		all["import-"+k.Name] = "?dryRun=true"
 	}

@@ -80,10 +80,11 @@ var portalModules = map[string]string{
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,
 	"views/groups*":       "list-groups get-group add-group edit-group remove-group get-group-status put-agent-login put-night-key",
+	"views/calllog":       "list-call-log export-call-log get-call-report",
 	"views/queues.js":     "list-queues take-next-caller",
 	"views/callbacks.js":  "list-callbacks put-callback remove-callback",
 	"views/applications*": "list-applications get-application add-application edit-application remove-application check-script list-example-scripts",
-	"views/self":          "list-user-calls get-phone-setup",
+	"views/self":          "list-user-call-log get-phone-setup",
 }
 
 // withoutAPage are the reasons for which operations have no page.
@@ -98,7 +99,7 @@ var withoutAPage = map[string]string{
 	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
 		get-site get-capture list-devices list-ad-hoc-conferences`,
-	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
+	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call list-user-calls",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",
 	"a step of the recovery procedure for a node's lost disk":   "settle-lost-node",
 	"a step of a restore, which is done at the command line":    "get-replay hold-replay release-replay",

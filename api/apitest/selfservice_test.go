@@ -36,7 +36,8 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.signInBob()
 	open := []string{ // in an order in which they succeed
-		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "get-mailbox", "list-voice-messages", "download-voice-message",
+		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "list-user-call-log",
+		"get-mailbox", "list-voice-messages", "download-voice-message",
 		"edit-voice-message", "remove-voice-message", "put-mailbox-pin", "remove-mailbox-pin", "add-greeting", "download-greeting",
 		"remove-greeting", "get-phone-setup", "get-phone-credentials", "sign-out", "reset-sip-password",
 	}

@@ -79,6 +79,7 @@ type Accounts interface {
 type Calls interface {
 	Call(ctx context.Context, s store.Scope, id store.CallID) (store.Call, []store.CallStep, error)
 	Legs(ctx context.Context, s store.Scope, id store.CallID) (legs []store.TracedLeg, cut bool, err error)
+	WholeCalls(ctx context.Context, f store.WholeCallFilter, p store.Page) (calls []store.WholeCall, next string, err error)
 	SearchCalls(ctx context.Context, s store.Scope, f store.CallFilter, p store.Page) (found []store.Call, next string, err error)
 }
 

@@ -62,23 +62,24 @@ func (in InConference) ID() store.ConferenceID { return store.ConferenceID(in.Co
 func View(c store.Conference) v1.Conference {
 	return v1.Conference{ID: string(c.ID), RoomID: string(c.RoomID), RoomName: c.RoomName, CustomerID: string(c.CustomerID),
 		AccountID: string(c.AccountID), Kind: string(c.Kind), Focus: rest.PlaceView(c.Focus), Epoch: c.Epoch,
-		StartedAt: c.StartedAt, EndedAt: c.EndedAt, EndReason: c.EndReason}
+		StartedAt: c.StartedAt, EndedAt: c.EndedAt, EndReason: c.EndReason, TwoParty: c.TwoParty}
 }
 
 func (h conferenceResource) listConferences(ctx context.Context, scope store.Scope, in *struct {
 	rest.Tenant
 	rest.Recent
 	rest.SearchPaging
-	Room     string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
-	RoomName string `query:"roomName" maxLength:"255" doc:"Only active conferences of rooms with this name or, failing that, a similar name"`
-	Ended    bool   `query:"ended" doc:"Include ended conferences"`
+	Room         string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
+	RoomName     string `query:"roomName" maxLength:"255" doc:"Only active conferences of rooms with this name or, failing that, a similar name"`
+	Ended        bool   `query:"ended" doc:"Include ended conferences"`
+	WithoutCalls bool   `query:"withoutCalls" doc:"Leave out phone calls between two parties"`
 }) (*rest.Reply[v1.Page[v1.Conference]], error) {
 	if in.RoomName != "" && (in.Room != "" || in.Ended) {
 		return nil, problem.New(http.StatusUnprocessableEntity,
 			"roomName finds only active conferences; omit room and ended, or give the room's id")
 	}
 	page := in.Page()
-	page.Newest = in.Newest
+	page.Newest, page.WithoutCalls = in.Newest, in.WithoutCalls
 	rows, err := backend.Query(ctx, h.database, func(ctx context.Context) ([]store.Conference, error) {
 		if in.RoomName != "" {
 			return h.store.ConferencesNamed(ctx, scope, in.RoomName, page)

@@ -53,7 +53,7 @@ func (h Active) listRunning(ctx context.Context, q conference.Query, room string
 
 func (h Active) runningPage(ctx context.Context, q conference.Query, room string) ([]conference.Running, []peers.Silence) {
 	page := q.Page
-	if room != "" || page.Newest || page.Search.Text != "" {
+	if room != "" || page.Newest || page.WithoutCalls || page.Search.Text != "" {
 		q.Page = store.Page{} // nodes know none of these
 	}
 	list, silent := h.nodes.Running(ctx, q)
@@ -64,7 +64,8 @@ func (h Active) runningPage(ctx context.Context, q conference.Query, room string
 		list = slices.DeleteFunc(list, func(c conference.Running) bool {
 			id := string(c.Row.ID)
 			known := page.After != "" && (page.Newest && id >= page.After || !page.Newest && id <= page.After)
-			return known || room != "" && !store.SameName(c.Row.RoomName, room) || !page.Search.Matches(c.Row.RoomName)
+			return known || page.WithoutCalls && c.Row.TwoParty ||
+				room != "" && !store.SameName(c.Row.RoomName, room) || !page.Search.Matches(c.Row.RoomName)
 		})
 		list = list[:min(len(list), page.Limit)]
 	}

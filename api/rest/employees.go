@@ -32,7 +32,7 @@ var (
 	SwitchboardOperations = []string{
 		"open-socket", "read-events", "list-live-calls", "list-presence", "get-sip-user", "list-groups", "get-group-status", "put-agent-login",
 		"make-call", "answer-call", "end-call", "hold-call", "mute-call", "park-call", "transfer-call", "deflect-call",
-		"record-phone-call",
+		"record-phone-call", "list-call-log",
 	}
 )
 

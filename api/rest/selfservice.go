@@ -13,7 +13,8 @@ import (
 
 // userOperations are all that a signed-in SIP user may use. Those with a path parameter must have {username}, which checkOwnUser compares.
 var userOperations = []string{
-	"get-session", "sign-out", "get-forwarding", "edit-forwarding", "list-user-calls", "get-phone-setup", "reset-sip-password",
+	"get-session", "sign-out", "get-forwarding", "edit-forwarding", "list-user-calls", "list-user-call-log",
+	"get-phone-setup", "reset-sip-password",
 	"get-mailbox", "list-voice-messages", "download-voice-message", "edit-voice-message", "remove-voice-message",
 	"list-user-recordings", "get-user-recording", "download-user-recording",
 	"put-mailbox-pin", "remove-mailbox-pin", "download-greeting", "add-greeting", "remove-greeting", "get-phone-credentials",

@@ -48,9 +48,9 @@ func unlessRevealing(sipCallID string) string {
 	return sipCallID
 }
 
-// IsForPeople reports whether a step is shown as such. The others hold the ladder, the audio's figures and search keys.
+// IsForPeople reports whether a step is shown as such. The others hold the ladder, the audio's figures, search keys and the call log's facts.
 func IsForPeople(s store.CallStep) bool {
-	return s.Step != ladder.Step && s.Step != mediastats.Step && s.Step != store.KeyStep
+	return s.Step != ladder.Step && s.Step != mediastats.Step && s.Step != store.KeyStep && s.Step != store.CourseStep
 }
 
 // ShownCall returns a call's record as a reader may see it.

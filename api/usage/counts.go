@@ -78,7 +78,7 @@ func (h customerCounts) export(ctx context.Context, scope store.Scope, in *struc
 			rows = append(rows, append(row, rfc3339(c.From), c.CustomerID))
 		}
 		if page.Body.Next == "" {
-			return in.send(rows)
+			return in.Send(rows)
 		}
 		p.After = page.Body.Next
 	}

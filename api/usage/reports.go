@@ -24,7 +24,7 @@ type Monthly struct {
 }
 
 func (in Monthly) month(now time.Time) (report.Month, error) {
-	zone, err := zoneIn(in.Zone)
+	zone, err := ZoneIn(in.Zone)
 	if err != nil {
 		return report.Month{}, err
 	}
@@ -38,8 +38,8 @@ func (in Monthly) month(now time.Time) (report.Month, error) {
 	return m, nil
 }
 
-// zoneIn finds the time zone that a query names.
-func zoneIn(name string) (*time.Location, error) {
+// ZoneIn finds the time zone that a query names.
+func ZoneIn(name string) (*time.Location, error) {
 	zone, err := week.Zone(name)
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "unknown time zone %q; write one such as Europe/Berlin", name)
@@ -52,8 +52,8 @@ type ReportFile struct {
 	Format string `query:"format" enum:"csv,xlsx" default:"csv" doc:"xlsx: a workbook with text cells only"`
 }
 
-// send answers with a table whose first row has the names of the columns.
-func (f ReportFile) send(rows [][]string) (*huma.StreamResponse, error) {
+// Send answers with a table whose first row has the names of the columns.
+func (f ReportFile) Send(rows [][]string) (*huma.StreamResponse, error) {
 	if f.Format == "xlsx" && len(rows)-1 > maxRows {
 		return nil, problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d rows; use CSV", maxRows)
 	}

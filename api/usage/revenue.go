@@ -128,5 +128,5 @@ func (h revenue) export(ctx context.Context, in *struct {
 		rows = append(rows, []string{r.Month, in.Zone, r.CustomerName, fmt.Sprint(r.Records), fmt.Sprint(r.DurationSeconds), r.Currency,
 			r.Revenue.String(), r.Cost.String(), margin, strings.Join(others, ", "), fmt.Sprint(r.CallsWithoutCost), r.CustomerID})
 	}
-	return in.send(rows)
+	return in.Send(rows)
 }

@@ -60,7 +60,7 @@ func registerStatements(s *rest.Server) {
 			if err != nil {
 				return nil, err
 			}
-			return in.send(StatementRows(v.Body))
+			return in.Send(StatementRows(v.Body))
 		})
 	rest.Register(s, export("/accounts/{account}/statement/export", "export-account-statement",
 		"Export an account's statement as CSV or XLSX"),
@@ -72,7 +72,7 @@ func registerStatements(s *rest.Server) {
 			if err != nil {
 				return nil, err
 			}
-			return in.send(StatementRows(v.Body))
+			return in.Send(StatementRows(v.Body))
 		})
 }
 

@@ -45,7 +45,7 @@ func (h usageResource) getUsage(ctx context.Context, in *struct {
 	Zone string `query:"zone" maxLength:"64" default:"UTC" doc:"Time zone of the days" example:"Europe/Berlin"`
 	Top  int    `query:"top" minimum:"0" doc:"Only this many days or rooms, by descending amount. The totals count all. Default: all"`
 }) (*rest.Reply[v1.UsageSums], error) {
-	zone, err := zoneIn(in.Zone)
+	zone, err := ZoneIn(in.Zone)
 	if err != nil {
 		return nil, err
 	}

@@ -24,6 +24,7 @@ type Conference struct {
 	StartedAt  time.Time `json:"startedAt"`
 	EndedAt    time.Time `json:"endedAt,omitzero"`
 	EndReason  string    `json:"endReason,omitempty"`
+	TwoParty   bool      `json:"twoParty,omitempty" doc:"It is a phone call, and its room is not stored"`
 }
 
 // ConferenceState is a conference at one instant of its history.

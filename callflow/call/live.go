@@ -18,6 +18,7 @@ func (c *Call) Flush() {
 	c.Row.Concealed, c.Row.User = c.concealed(), cmp.Or(c.Row.User, store.NoUser)
 	c.Row.FromCarrier = c.Row.FromCarrier || c.isFromCarrier()
 	row := c.Row
+	row.Handler = cmp.Or(row.Handler, c.Target.Application)
 	if row.CustomerID == "" && !c.Outgoing() && row.From == c.Party.LocalName() { // only the domain tells the user from its namesakes
 		row.From = c.Party.User
 	}

@@ -27,7 +27,6 @@ type trace struct {
 	steps     []store.CallStep // not written yet
 	queued    *traceWrite      // the last write, or nil
 	seq       int64
-	noted     int64          // the number of the last note
 	connected store.CallID   // see Call.ConnectTo
 	span      *tracing.Trail // nil without OpenTelemetry
 	messages  *ladder.Log    // nil if this node does not keep the SIP messages
@@ -62,8 +61,7 @@ func (b *Base) Step(step, outcome, detail string) {
 // call's next node. It costs a row in the database, so it is for rare events.
 func (b *Base) note(step, outcome, detail string) {
 	t, now := &b.trace, b.Now()
-	t.noted = max(t.noted+1, now.UnixMicro())
-	t.steps = append(t.steps, store.CallStep{CallID: b.Row.ID, Seq: t.noted, At: now, Step: step, Outcome: outcome, Detail: detail})
+	t.steps = append(t.steps, store.CallStep{CallID: b.Row.ID, Seq: b.Node.traces.noteNumber(now), At: now, Step: step, Outcome: outcome, Detail: detail})
 }
 
 // writeNotes writes the notes and the new SIP messages without the record, which may be another node's by now.
@@ -88,7 +86,7 @@ func (b *Base) writeNotes(last bool) {
 // other nodes, because the database refuses a step that arrives before its record.
 func (n *Node) AddStep(id store.CallID, step, outcome, detail string) {
 	if now := n.Clock.Now(); n.Calls.Get(id) != nil {
-		n.appendSteps(store.CallStep{CallID: id, Seq: now.UnixMicro(), At: now, Step: step, Outcome: outcome, Detail: detail})
+		n.appendSteps(store.CallStep{CallID: id, Seq: n.traces.noteNumber(now), At: now, Step: step, Outcome: outcome, Detail: detail})
 	}
 }
 

@@ -2,6 +2,7 @@ package call
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/sip/ladder"
@@ -24,6 +25,7 @@ const (
 type traceWriter struct {
 	node   *Node
 	outbox *outbox.Outbox
+	noted  atomic.Int64 // the number of the last note
 
 	mu   sync.Mutex
 	late []lateCall // in the order of their ends
@@ -34,6 +36,16 @@ type lateCall struct {
 	seq      int64 // of the trace's last step
 	messages *ladder.Log
 	ended    time.Time
+}
+
+// noteNumber returns the time in µs, or more if that is taken: the database keeps only one step of a number.
+func (w *traceWriter) noteNumber(now time.Time) int64 {
+	for {
+		last := w.noted.Load()
+		if next := max(last+1, now.UnixMicro()); w.noted.CompareAndSwap(last, next) {
+			return next
+		}
+	}
 }
 
 // finish closes the message log of a finished trace, now or after lastMessageTime.

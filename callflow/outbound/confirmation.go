@@ -35,7 +35,7 @@ func (a *attempt) confirmFirst(b *Branch) {
 func (a *attempt) setMobile(state SavedMobile) {
 	a.mobile = &confirmation{attempt: a, state: state}
 	a.mobile.Menu = ivr.NewMenu(a.call, a.mobile.perform)
-	a.call.Party.MobileOf = state.User
+	a.call.Party.MobileOf, a.call.Row.Handler = state.User, store.HandlerMobile
 }
 
 // showRinging makes the user's lamp blink, so that colleagues can pick the call up.

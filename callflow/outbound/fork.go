@@ -222,6 +222,9 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	if len(branches) == 0 {
 		called.traceUnrung(store.CalleeOffline)
 	}
+	if len(branches) == 0 || in.shown.IMS != nil || branches[0].mobile != nil {
+		called.logUnrung()
+	}
 	silence := called.silenceOf(branches)
 	result := d.ringBranches(permit, in, branches, called.ringTime(ctx, silence), func(r Rung) bool {
 		redirected = in.forked.claim == nil && d.followPhone(in, called.user, r)

@@ -69,6 +69,7 @@ func (c callee) forwardAlways(ctx context.Context, payer store.Account, target d
 	if c.destination(dialplan.ForwardAlways) == "" || c.dialer.Gate.Check(ctx, payer, target) != nil {
 		return "", false
 	}
+	c.logUnrung()
 	if id, forwarded = c.forward(ctx, dialplan.ForwardAlways); forwarded {
 		c.traceUnrung(store.CalleeForwards)
 	}
@@ -80,6 +81,7 @@ func (c callee) refuse(permit *gate.Permit) bool {
 	if s := c.settings(); s == nil || !s.DoNotDisturb(c.in.Room.CustomerID, c.user) {
 		return false
 	}
+	c.logUnrung()
 	c.traceUnrung(store.CalleeUndisturbed)
 	busy := store.Ending{Cause: store.CauseBusy, Status: 486}
 	c.dialer.endStay(permit, busy.Cause)

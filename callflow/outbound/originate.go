@@ -28,6 +28,7 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	if id, forwarded := (callee{d, in, target.User}).forwardAlways(ctx, payer, target); forwarded {
 		return id, nil
 	}
+	groupCall{d, in, target.Group}.log()
 	if id, forwarded := (groupCall{d, in, target.Group}).followHours(ctx, payer, target); forwarded {
 		return id, nil
 	}

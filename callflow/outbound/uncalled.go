@@ -27,3 +27,18 @@ func (d *Dialer) traceRefusal(bridge conference.Spec, err error) {
 func (c callee) traceUnrung(why string) {
 	c.dialer.node.AddStep(c.in.Room.FirstParty, store.CalleeStep, why, c.user.Username)
 }
+
+// logUnrung puts the call into the user's call log, although no leg to its phones does.
+func (c callee) logUnrung() {
+	c.dialer.node.AddCourse(c.in.Room.FirstParty, store.CourseUser, c.user.Key())
+	if c.in.Caller.Withheld {
+		c.dialer.node.AddCourse(c.in.Room.FirstParty, store.CourseWithheld, "")
+	}
+}
+
+// log puts the group into the call log, if there is one. A queue's offers to its agents are part of one visit.
+func (g groupCall) log() {
+	if g.group.ID != "" && g.in.Delivery != DeliverToAgent {
+		g.dialer.node.AddCourse(g.in.Room.FirstParty, store.CourseGroup, string(g.group.ID))
+	}
+}

@@ -44,6 +44,7 @@ func (a *Application) Run(ctx context.Context) error {
 // Accept puts a call at the end of its queue. It refuses it as busy if the queue is full, and the dialer then calls the fallback.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	c.Row.CustomerID = c.Target.CustomerID
+	c.NoteCourse(store.CourseGroup, string(queueID(c)))
 	queue, err := a.queueOf(ctx, c)
 	if err != nil {
 		return call.Acceptance{}, c.StoreFailed("queue", err)

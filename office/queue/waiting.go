@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/replication/activity"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
@@ -143,6 +144,9 @@ func (w *waiting) conclude() {
 }
 
 func (w *waiting) report(result string) {
+	if result != "" {
+		w.call.NoteCourse(store.Course(result), "")
+	}
 	queueing.Report(w.call, w.state.Since, events.Queue{Queue: w.call.Row.To, GroupID: queueID(w.call), Result: result})
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/office/mailbox"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // recorder records one message or greeting at a time. A message has the id of its call.
@@ -77,6 +78,7 @@ func (r *recorder) deliver() bool {
 	if err != nil {
 		return trace(r.call, "save the message", err)
 	}
+	r.call.NoteCourse(store.CourseMessage, "")
 	return trace(r.call, "save a message of "+m.Audio.Duration().Round(time.Second).String(), nil)
 }
 

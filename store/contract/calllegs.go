@@ -64,3 +64,51 @@ func testManyLegs(f *fixture) {
 	f.must(err)
 	f.equal([]any{len(legs), cut, legs[0].ID, legs[len(legs)-1].ID}, nil, []any{store.MaxLegs, true, first.ID, last.ID})
 }
+
+func testWholeCalls(f *fixture) {
+	ctx, own := f.Context(), f.customer.ID
+	leg := func(n int, customer store.CustomerID, root store.CallID, direction, user string) store.CallID {
+		c := f.call(t0.Add(time.Duration(n) * time.Second))
+		c.CustomerID, c.Root.Call, c.Direction, c.User, c.From = customer, root, direction, user, "+49301"+strconv.Itoa(n)
+		f.must(f.s.PutCall(ctx, c))
+		return c.ID
+	}
+	first := leg(0, own, "", "in", store.NoUser)
+	agent := leg(1, own, first, "out", "ann")
+	leg(2, own, first, "out", "ann")
+	leg(3, "", first, "in", store.NoUser)
+	pickup, foreign := leg(4, own, "", "in", "bob"), leg(5, "", "", "in", "eve")
+	received, callee := leg(6, own, foreign, "in", store.NoUser), leg(7, own, foreign, "out", "ann")
+	toGroup := leg(8, own, "", "in", store.NoUser)
+	member := leg(9, own, toGroup, "out", "cid")
+	f.must(f.s.AppendCallSteps(ctx, []store.CallStep{
+		{CallID: pickup, Seq: t0.UnixMicro(), At: t0, Step: store.KeyStep, Outcome: store.KeyRoot, Detail: string(first)},
+		{CallID: toGroup, Seq: t0.UnixMicro(), At: t0, Step: store.CourseStep, Outcome: string(store.CourseGroup), Detail: "sales"},
+	}))
+	read := func(filter store.WholeCallFilter) (got [][]store.CallID) {
+		filter.Customer = own
+		for page := (store.Page{Limit: 1}); ; {
+			calls, next, err := f.s.WholeCalls(ctx, filter, page)
+			f.must(err)
+			for _, c := range calls {
+				f.equal(len(c.First.Steps) == 1, nil, c.First.ID == toGroup)
+				ids := []store.CallID{c.First.ID}
+				for _, l := range c.Later {
+					ids = append(ids, l.ID)
+				}
+				got = append(got, ids)
+			}
+			if page.After = next; next == "" {
+				return got
+			}
+		}
+	}
+	all := [][]store.CallID{{toGroup, member}, {received, callee}, {pickup}, {first, agent, pickup}}
+	f.equal(read(store.WholeCallFilter{}), nil, all)
+	f.equal(read(store.WholeCallFilter{From: t0.Add(4 * time.Second), To: t0.Add(8 * time.Second)}), nil, all[1:3])
+	f.equal(read(store.WholeCallFilter{Texts: []string{"493018"}}), nil, all[:2])
+	f.equal(read(store.WholeCallFilter{Keys: []string{"bob"}}), nil, all[1:])
+	for _, key := range []string{"sales", "cid"} {
+		f.equal(read(store.WholeCallFilter{Keys: []string{key}, From: t0.Add(time.Second)}), nil, all[:2])
+	}
+}

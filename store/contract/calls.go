@@ -14,6 +14,7 @@ var callTests = []test{
 	{"CallsAreFoundByWhatIsKnownOfThem", testCallSearch},
 	{"ASearchGoesOnWhereItBrokeOff", testCallSearchInParts},
 	{"LegsFindOneAnother", testLegs},
+	{"WholeCalls", testWholeCalls},
 	{"LegsAreBounded", testManyLegs},
 	{"AnyBytesFromTheNetwork", testAnyBytes},
 }

@@ -35,7 +35,7 @@ func keyPaths(key string) []test {
 }
 
 // oneOf returns the test that a column has one of the ids, of which there must be some.
-func oneOf(column string, ids []store.CallID) test {
+func oneOf[ID ~string](column string, ids []ID) test {
 	t := test{text: column + " IN (?" + strings.Repeat(", ?", len(ids)-1) + ")"}
 	for _, id := range ids {
 		t.args = append(t.args, id)

@@ -8,12 +8,12 @@ import (
 )
 
 const callColumns = `id, sip_call_id, customer_id, direction, from_user, to_user, source, transport, site, node,
-	started_at, answered_at, ended_at, sip_status, cause, q850, concealed, guest, user_key, root_id, from_carrier`
+	started_at, answered_at, ended_at, sip_status, cause, q850, concealed, guest, user_key, handler, root_id, from_carrier`
 
 func callFields(c *store.Call) []any {
 	return []any{&c.ID, &c.SIPCallID, &c.CustomerID, &c.Direction, &c.From, &c.To, &c.Source, &c.Transport, &c.Node.Site, &c.Node.Node,
 		instant{&c.StartedAt}, instant{&c.AnsweredAt}, instant{&c.EndedAt}, &c.SIPStatus, &c.Cause, &c.Q850, &c.Concealed, &c.Guest, &c.User,
-		&c.Root.Call, &c.FromCarrier}
+		&c.Handler, &c.Root.Call, &c.FromCarrier}
 }
 
 func scanCall(r scanner) (c store.Call, err error) {
@@ -60,7 +60,7 @@ func putCalls(p *pipeline, calls []store.Call, traces map[store.CallID][]byte) {
 	for _, c := range latest(calls) {
 		all = append(all, []any{c.ID, c.SIPCallID, c.CustomerID, c.Direction, c.From, c.To, c.Source, c.Transport, c.Node.Site, c.Node.Node,
 			micros(c.StartedAt), micros(c.AnsweredAt), micros(c.EndedAt), c.SIPStatus, c.Cause, int(c.Q850), flag(c.Concealed), flag(c.Guest),
-			c.User, c.Root.Call, flag(c.FromCarrier), string(traces[c.ID])})
+			c.User, c.Handler, c.Root.Call, flag(c.FromCarrier), string(traces[c.ID])})
 	}
 	p.insert("call", callColumns+", trace", updateCall, all)
 }

@@ -13,17 +13,17 @@ import (
 )
 
 const conferenceColumns = `id, room_id, customer_id, account_id, room_name, kind, site, node, incarnation, epoch,
-	started_at, ended_at, end_reason`
+	two_party, started_at, ended_at, end_reason`
 
 func scanConference(r scanner) (c store.Conference, err error) {
 	err = r.Scan(&c.ID, &c.RoomID, &c.CustomerID, &c.AccountID, &c.RoomName, &c.Kind, &c.Focus.Site, &c.Focus.Node,
-		&c.Incarnation, &c.Epoch, instant{&c.StartedAt}, instant{&c.EndedAt}, &c.EndReason)
+		&c.Incarnation, &c.Epoch, &c.TwoParty, instant{&c.StartedAt}, instant{&c.EndedAt}, &c.EndReason)
 	return c, err
 }
 
 func conferenceRow(c store.Conference) []any {
 	return []any{c.ID, c.RoomID, c.CustomerID, c.AccountID, c.RoomName, c.Kind, c.Focus.Site, c.Focus.Node, c.Incarnation, int64(c.Epoch),
-		micros(c.StartedAt), micros(c.EndedAt), c.EndReason}
+		flag(c.TwoParty), micros(c.StartedAt), micros(c.EndedAt), c.EndReason}
 }
 
 func (s *Store) OpenConference(ctx context.Context, c store.Conference) error {
@@ -91,7 +91,7 @@ func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.
 	if !ended {
 		w.is("ended_at = 0")
 	}
-	w.search(p.Search, sc, "conference", inRoomName)
+	w.conferencesOf(p, sc)
 	found, err := list(ctx, s, "list conferences", scanConference, conferenceColumns, "conference", w, p)
 	return slices.DeleteFunc(found, func(c store.Conference) bool { return !scoped && !sc.Covers(c.CustomerID, c.AccountID) }), err
 }
@@ -99,8 +99,16 @@ func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.
 func (s *Store) ConferencesNamed(ctx context.Context, sc store.Scope, room string, p store.Page) ([]store.Conference, error) {
 	var w where
 	w.is("ended_at = 0").roomScope(sc, "room_id", ofAccount)
-	w.search(p.Search, sc, "conference", inRoomName)
+	w.conferencesOf(p, sc)
 	return listNamed(ctx, s, fmt.Sprintf("conferences of rooms called %q", room), scanConference, conferenceColumns, "conference", w, "room_name", room, p)
+}
+
+// conferencesOf adds the conditions of a page.
+func (w *where) conferencesOf(p store.Page, sc store.Scope) {
+	if p.WithoutCalls {
+		w.is("two_party = 0")
+	}
+	w.search(p.Search, sc, "conference", inRoomName)
 }
 
 const eventColumns = "conference_id, seq, at, kind, participant_id, actor, detail"

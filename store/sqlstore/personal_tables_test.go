@@ -12,7 +12,7 @@ const generatedColumns = `id customer_id account_id room_id conference_id call_i
 // unerasedColumns has every table, with the other text columns that an erasure neither changes nor reports.
 var unerasedColumns = map[string]string{
 	// Records: enumerations, prices and statistics.
-	"call":              "direction transport cause root_id",
+	"call":              "direction transport cause root_id handler",
 	"call_step":         "step outcome",
 	"conference":        "kind end_reason",
 	"conference_event":  "kind",

@@ -31,6 +31,8 @@ export const pages = Object.entries({
     { name: 'my-phone', title: t('My phone'), icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
   ],
   [t('Phone system')]: [
+    { name: 'call-log', title: t('Call log'), icon: 'audit', roles: all, module: () => import('./views/calllog/index.js') },
+    { name: 'call-reports', title: t('Call reports'), parent: 'call-log', roles: all, module: () => import('./views/calllog/reports.js') },
     { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
     { name: 'users', title: t('SIP users'), icon: 'call', roles: ['readonly', 'operator'], module: () => import('./views/users.js') },
     { name: 'employees', title: t('Employees'), icon: 'people', roles: ['customer'], module: () => import('./views/employees/index.js') },

@@ -75,6 +75,7 @@ export const refusals = {
   'one-default': () => t('Another location already has this setting. Turn it off there first.'),
 
   // Calls and reports
+  'too-many-calls': () => t('These are too many calls for one file. Choose a shorter period.'),
 
   // Call recording
 

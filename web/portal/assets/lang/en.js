@@ -2,4 +2,10 @@
 export default {
   'State|region': 'State',
   '{count} seconds.one': '{count} second',
+  '{count} calls.one': '{count} call',
+  '{count} people..one': '{count} person.',
+  'Time|duration': 'Time',
+  'Next|meetings': 'Next',
+  'To|callee': 'To',
+  'From|caller': 'From',
 };

@@ -9,7 +9,7 @@ import { story } from './callstory.js';
 
 export let every = 3000;
 
-const listing = new Listing('calls');
+const listing = new Listing('Search calls');
 
 export async function load(what, text) {
   const query = asked(what, text);

@@ -24,7 +24,7 @@ export async function load(site) {
     history = lately(await get('/cluster/load'));
     readAt = Date.now();
   }
-  return { ...await overview, setup: await setup, history, running: await get('/conferences?newest=true&limit=6') };
+  return { ...await overview, setup: await setup, history, running: await get('/conferences?newest=true&withoutCalls=true&limit=6') };
 }
 
 export const draw = data => data.site ? one(data) : overview(data);

@@ -2,6 +2,7 @@
 
 import { get, all, isEmployee, me, path } from '../api.js';
 import { h, table, time } from '../dom.js';
+import { t } from '../i18n.js';
 import { query } from '../listing.js';
 import { head, panel, facts, link } from '../parts.js';
 import { since, span, telephone, exact, money } from '../words.js';
@@ -26,26 +27,29 @@ function charges(records, p) {
   const amount = x => exact(x.correction?.amount ?? x.amount, x.currency);
   const calls = records.filter(x => x !== stay && x.callId === stay.callId && x.service !== stay.service &&
     (x.endedAt === stay.endedAt || x.service === 'video' || x.service === 'transcription'));
-  return h('span', null, amount(stay), calls.map(x => h('small', null, `+ ${amount(x)} ${x.service}`)));
+  return h('span', null, amount(stay), calls.map(x => h('small', null, `+ ${amount(x)} ${services[x.service] ?? x.service}`)));
 }
 
-const roles = { moderator: 'moderator', speaker: 'guest', 'listen-only': 'listened' };
+const services = { incoming: t('incoming'), outgoing: t('outgoing'), video: t('video'), transcription: t('transcription') };
+
+const roles = { moderator: t('moderator'), speaker: t('guest'), 'listen-only': t('listened') };
 
 export function draw(c) {
-  const total = c.totals.map(t => money(t.amount, t.currency)).join(' + ');
+  const total = c.totals.map(sum => money(sum.amount, sum.currency)).join(' + ');
   return [
-    head(c.roomName || 'Two-party call', c.roomId && link(path('rooms', c.roomId), 'View room', { class: 'button' })),
-    panel('This conference has ended', facts([
-      ['Started', time(c.startedAt)], ['Duration', since(c.startedAt, c.endedAt)], ['Charged', total], ['People', c.people.length],
+    head(c.roomName || t('Two-party call'), c.roomId && !c.twoParty && link(path('rooms', c.roomId), t('View room'), { class: 'button' })),
+    panel(c.twoParty ? t('This call has ended') : t('This conference has ended'), facts([
+      [t('Started'), time(c.startedAt)], [t('Duration'), since(c.startedAt, c.endedAt)], [t('Charged'), total],
+      !c.twoParty && [t('People'), c.people.length],
       me.role === 'operator' && ['Where', `${c.focus.site} ${c.focus.node}`]].filter(Boolean))),
-    c.recordings.length > 0 && panel('Recordings', recordings(c.recordings)),
-    c.transcripts.length > 0 && panel('Transcripts', transcripts(c.transcripts)),
-    panel('Participants', table('', [
-      ['Who', p => [telephone(p.caller) || 'Number withheld', h('small', null, roles[p.role])]],
-      ['Joined', p => time(p.joinedAt)],
-      ['Duration', p => span((new Date(p.leftAt ?? c.endedAt) - new Date(p.joinedAt)) / 1000)],
-      !isEmployee() && ['Quality', p => { const x = c.records.find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
-      !isEmployee() && ['Charged', p => charges(c.records, p), 'number'],
-    ].filter(Boolean), c.people, 'This conference had no participants.')),
+    c.recordings.length > 0 && panel(t('Recordings'), recordings(c.recordings)),
+    c.transcripts.length > 0 && panel(t('Transcripts'), transcripts(c.transcripts)),
+    (!c.twoParty || c.people.length > 0) && panel(t('Participants'), table('', [
+      [t('Who'), p => [telephone(p.caller) || t('Number withheld'), h('small', null, roles[p.role])]],
+      [t('Joined'), p => time(p.joinedAt)],
+      [t('Duration'), p => span((new Date(p.leftAt ?? c.endedAt) - new Date(p.joinedAt)) / 1000)],
+      !isEmployee() && [t('Quality'), p => { const x = c.records.find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
+      !isEmployee() && [t('Charged'), p => charges(c.records, p), 'number'],
+    ].filter(Boolean), c.people, t('This conference had no participants.'))),
   ];
 }

@@ -3,6 +3,7 @@
 import { all, get, me, path, post } from '../api.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
+import { t } from '../i18n.js';
 import { editObject, picker } from '../editor.js';
 import { query } from '../listing.js';
 import { head, link } from '../parts.js';
@@ -10,7 +11,7 @@ import { localName } from '../usernames.js';
 import { number } from '../words.js';
 import { addGroup } from './groups/form.js';
 import { callerTable, figures, loadStatus, memberList, queueFigures, stopwatch } from './groups/status.js';
-import { chooseCustomer, customerOf, emptyList, groupTabs, isOperator, mayChange, tabs, titleFor } from './office/frame.js';
+import { chooseCustomer, customerOf, emptyList, groupTabs, isOperator, mayChange, pageOf, tabs, titleFor } from './office/frame.js';
 
 /** @typedef {import('./groups/form.js').Group} Group */
 /** @typedef {import('./office/frame.js').Customer} Customer */
@@ -90,13 +91,13 @@ export async function load(...rest) {
 async function takeNext({ account, name }) {
   const source = { path: '/sip-users', filters: { customer: account.customerId },
     name: (/** @type {any} */ user) => localName(user.username) };
-  const fields = [picker('SIP user', 'user', source, { required: true, says: 'The user’s phones ring for the first caller.' })];
+  const fields = [picker(t('SIP user'), 'user', source, { required: true, says: t('The user’s phones ring for the first caller.') })];
   const connect = async (/** @type {import('../editor.js').Values} */ { user }) => {
     await get(path('sip-users', user)); // a wrong name would end the call
     const verbs = [{ verb: 'dial', target: [{ type: 'user', name: user }] }];
     return post(path('accounts', account.id, 'queues', name, 'next'), { verbs });
   };
-  if (await editObject(`Next caller of ${name}`, fields, {}, connect, 'Connect')) toast('The phones are ringing.');
+  if (await editObject(t('Next caller of {name}', { name }), fields, {}, connect, t('Connect'))) toast(t('The phones are ringing.'));
 }
 
 /** @param {Board['queues'][number]} queue */
@@ -106,12 +107,13 @@ const drawQueue = ({ group, status }) => status && h('section', { class: 'panel'
 
 /** @param {AppQueue} queue */
 const drawAppQueue = queue => h('section', { class: 'panel', key: `${queue.account.id} ${queue.name}` },
-  h('div', { class: 'title' }, h('h2', null, queue.name), h('span', { class: 'soft' }, `Application queue of ${queue.account.name}`)),
+  h('div', { class: 'title' }, h('h2', null, queue.name),
+    h('span', { class: 'soft' }, t('Application queue of {name}', { name: queue.account.name }))),
   figures([
-    ['Waiting', number(queue.waiting), queue.waiting > 0 && 'warn'], ['Longest wait', stopwatch(queue.longestWaitSeconds)],
-    ['Agents idle', number(queue.agentsWaiting)], ['On a call', number(queue.talking)],
+    [t('Waiting'), number(queue.waiting), queue.waiting > 0 && 'warn'], [t('Longest wait'), stopwatch(queue.longestWaitSeconds)],
+    [t('Agents idle'), number(queue.agentsWaiting)], [t('On a call'), number(queue.talking)],
   ]),
-  mayChange() && button('Take next caller', () => takeNext(queue), { disabled: queue.waiting === 0 }));
+  mayChange() && button(t('Take next caller'), () => takeNext(queue), { disabled: queue.waiting === 0 }));
 
 const toggleFullScreen = () =>
   document.fullscreenElement ? document.exitFullscreen() : document.querySelector('.wallboard')?.requestFullscreen();
@@ -120,19 +122,19 @@ const toggleFullScreen = () =>
 export function draw(board) {
   const customer = board?.catalogue.customer, choose = isOperator() && button('Choose a customer', () => chooseCustomer('queues'));
   if (!board) {
-    return [head('Wallboard'), tabs(groupTabs, 'queues'),
+    return [head(t('Wallboard')), tabs(groupTabs, 'queues'),
       h('p', { class: 'empty' }, emptyList('The wallboard shows the callers and agents of one customer’s queues.', choose))];
   }
   const cards = [...board.queues.map(drawQueue), ...board.appQueues.map(drawAppQueue)].filter(Boolean);
-  const add = mayChange() && button('Add a queue', () => addGroup(customer, 'queue longest-idle'), { class: 'main' });
+  const add = mayChange() && button(t('Add a queue'), () => addGroup(customer, 'queue longest-idle'), { class: 'main' });
   return [
-    head(titleFor('Wallboard', customer), choose,
-      cards.length > 0 && document.fullscreenEnabled && button('Full screen', toggleFullScreen)),
+    head(titleFor(t('Wallboard'), customer), choose, link(pageOf('call-reports', customer), t('Reports'), { class: 'button' }),
+      cards.length > 0 && document.fullscreenEnabled && button(t('Full screen'), toggleFullScreen)),
     tabs(groupTabs, 'queues', customer),
-    board.partial && h('p', { class: 'warn' }, 'Some nodes have not answered, so callers may be missing.'),
+    board.partial && h('p', { class: 'warn' }, t('Some nodes have not answered, so callers may be missing.')),
     cards.length > 0 ? h('div', { class: 'wallboard', key: 'wallboard' }, cards)
-      : h('p', { class: 'empty' }, emptyList('The wallboard shows each queue’s callers and agents. There are no queues yet.', add)),
+      : h('p', { class: 'empty' }, emptyList(t('The wallboard shows each queue’s callers and agents. There are no queues yet.'), add)),
     board.catalogue.truncated
-      && h('p', { class: 'soft' }, `These are the first ${most} queues and accounts. Each queue also has its own page.`),
+      && h('p', { class: 'soft' }, t('These are the first {most} queues and accounts. Each queue also has its own page.', { most })),
   ];
 }

@@ -1,51 +1,32 @@
 // A SIP user's own call history.
 
-import { get } from '../../api.js';
-import { button, h, table, time, word } from '../../dom.js';
+import { path } from '../../api.js';
+import { button } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { Listing } from '../../listing.js';
 import { head } from '../../parts.js';
-import { span, telephone } from '../../words.js';
-import { ownPath } from './user.js';
+import { filterForm, filtersOf, outcomeField, parametersOf, periodFields, searchField } from '../calllog/filters.js';
+import { userTable, withRecordings } from '../calllog/rows.js';
+import { ownName } from './user.js';
 
-/**
- * @typedef {object} Call
- * @property {'incoming' | 'outgoing'} direction
- * @property {string} [party]
- * @property {string} [partyName]
- * @property {string} startedAt
- * @property {'answered' | 'unanswered' | 'in-progress'} outcome
- * @property {number} durationSeconds
- */
+export { open } from '../calllog/filters.js';
 
 export const every = 0; // each load searches the customer's calls
 
-/** @returns {Promise<Call[]>} */
-export const load = async () => (await get(await ownPath('calls'))).items;
+const listing = new Listing('');
 
-/** @param {Call} call */
-function drawParty({ party, partyName }) {
-  if (!party) return 'Unknown number';
-  const shown = telephone(party);
-  if (/[\s:]/.test(party)) return shown; // a room or a SIP address cannot be dialled like this
-  return h('a', { href: '/phone/#call=' + encodeURIComponent(shown), target: '_blank', title: 'Call from the browser' }, partyName ?? shown);
+/** @param {string[]} rest */
+export async function load(...rest) {
+  const user = await ownName(), filters = { period: 'month', search: '', ...filtersOf(rest) };
+  const page = await listing.load(path('sip-users', user, 'call-log'), parametersOf(filters));
+  return { user, filters, page: await withRecordings(page, user) };
 }
 
-/** @param {Call} call */
-function drawKind({ direction, outcome }) {
-  if (direction === 'outgoing') return 'Outgoing';
-  return outcome === 'unanswered' ? word('Missed', 'bad') : 'Incoming';
-}
-
-/** @param {Call} call */
-function drawDuration({ direction, outcome, durationSeconds }) {
-  if (outcome === 'unanswered') return direction === 'outgoing' ? 'Not answered' : '';
-  return outcome === 'answered' ? span(durationSeconds) : word('In progress', 'good');
-}
-
-/** @type {import('../../listing.js').Column<Call>[]} */
-const columns = [['Name or number', drawParty], ['Type', drawKind], ['Time', call => time(call.startedAt)], ['Duration', drawDuration]];
-
-/** @param {Call[]} calls */
-export const draw = calls => [
-  head('Call history', button('Refresh', () => true)),
-  table('Your latest calls, of up to 30 days', columns, calls, 'Your phones have not rung or made a call in the last 30 days.'),
+/** @param {Awaited<ReturnType<typeof load>>} data */
+export const draw = ({ user, filters, page }) => [
+  head(t('Call history'), button(t('Refresh'), () => true)),
+  filterForm('my-calls', filters, searchField(filters), periodFields(filters, false), outcomeField(filters)),
+  userTable(page.items, user,
+    page.next ? t('No match among the newer calls. The next page searches older ones.') : t('No call matches these filters.'), true),
+  listing.pager(page),
 ];

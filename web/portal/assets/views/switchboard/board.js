@@ -1,6 +1,7 @@
 // The state of a customer's switchboard, which follows the socket's events.
 
 import { Socket } from '../../socket.js';
+import { addLogged } from '../calllog/recent.js';
 
 /** @typedef {import('./conversations.js').Call} Call */
 /** @typedef {{username: string, extension?: string, name?: string, status: string, note?: string}} Colleague */
@@ -61,6 +62,7 @@ export class Board {
   #calls = new Refresher(() => this.#load('calls', () => this.#loadCalls()));
   #directory = new Refresher(async () => {
     await Promise.all([this.#load('colleagues', () => this.#loadColleagues()), this.#load('groups', () => this.#loadGroups())]);
+    await this.#load('recent', () => addLogged(this, maxRecent));
   });
   #timers;
   #onChange;
