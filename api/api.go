@@ -28,6 +28,7 @@ import (
 	"github.com/conclave-voice/conclave/api/openapi"
 	"github.com/conclave-voice/conclave/api/people"
 	"github.com/conclave-voice/conclave/api/personaldata"
+	"github.com/conclave-voice/conclave/api/phonebook"
 	"github.com/conclave-voice/conclave/api/pricing"
 	"github.com/conclave-voice/conclave/api/prompts"
 	"github.com/conclave-voice/conclave/api/recordings"
@@ -63,6 +64,7 @@ func New(c backend.Config) http.Handler {
 		conferences.Register, employees.Register, imports.Register, nodes.Register, numbers.Register, office.Register,
 		people.Register, personaldata.Register, pricing.Register, prompts.Register, recordings.Register,
 		rooms.Register, sipusers.Register, traces.Register, usage.Register,
+		phonebook.Register,
 	} {
 		register(s)
 	}
@@ -75,7 +77,7 @@ func configuring(outer *rest.Server, c backend.Config) huma.API {
 	s := outer.Nested(c, humachi.New(chi.NewRouter(), document()))
 	for _, register := range []func(*rest.Server){
 		accounts.Register, applications.Register, carriers.Register, numbers.Register, office.Register, people.Register,
-		personaldata.Register, pricing.Register, prompts.Register, rooms.Register, sipusers.Register,
+		personaldata.Register, pricing.Register, prompts.Register, rooms.Register, sipusers.Register, phonebook.Register,
 	} {
 		register(s)
 	}

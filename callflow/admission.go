@@ -34,6 +34,11 @@ func (e *Engine) senderOf(ctx context.Context, in *signaling.Invite) string {
 	}
 	// A number that was not found names nobody.
 	number, _ := e.Node.Billing.AuthorizeNumber(ctx, e.Node.Called(in))
+	return cmp.Or(string(e.ownerOf(ctx, dialplan.HandlerOf(number))), in.Source().Addr().String())
+}
+
+// ownerOf returns the customer that gets all calls to a number, or "" if customers share it.
+func (e *Engine) ownerOf(ctx context.Context, number dialplan.Handler) store.CustomerID {
 	customer := number.CustomerID
 	switch {
 	case customer != "":
@@ -47,7 +52,7 @@ func (e *Engine) senderOf(ctx context.Context, in *signaling.Invite) string {
 		application, _ := e.admission.Applications.Application(ctx, store.Scope{}, string(number.ApplicationID))
 		customer = application.CustomerID
 	}
-	return cmp.Or(string(customer), in.Source().Addr().String())
+	return customer
 }
 
 // admit screens an INVITE by the call rules and, where they ask for one, the caller's password. It sets the call's party and number.

@@ -235,6 +235,9 @@ func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invit
 	if rejection := enter(ctx, c, in); rejection != nil {
 		return call.Acceptance{}, rejection
 	}
+	if rejection := e.refuseBlocked(ctx, c, in); rejection != nil {
+		return call.Acceptance{}, rejection
+	}
 	if c.Target.Application == store.ApplicationProgram {
 		c.Disclose(in)
 	}

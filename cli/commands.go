@@ -16,6 +16,7 @@ func Commands() []*cobra.Command {
 		customersCommand(), tariffsCommand(), carriersCommand(), routesCommand(), productsCommand(), billingCommand(),
 		numbersCommand(), rulesCommand(), usersCommand(), peopleCommand(), employeesCommand(), tokensCommand(), webhooksCommand(),
 		pushGatewaysCommand(), auditCommand(), nodesCommand(), sitesCommand(), journalCommand(), codecsCommand(), promptsCommand(),
+		contactsCommand(), blockedCallersCommand(),
 	}
 }
 

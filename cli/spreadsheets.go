@@ -71,7 +71,7 @@ func writeNew(name string, standard io.Writer, write func(io.Writer) error) (err
 
 func importSheet(c *connection, group, kind, what, example string) *cobra.Command {
 	var dryRun, noHeadings bool
-	var sheet, encoding, days, account, prefix, hashRealm, passwords string
+	var sheet, encoding, days, account, prefix, hashRealm, passwords, customer string
 	var columns map[string]string
 	var ignored []string
 	cmd := &cobra.Command{Use: "import FILE", Short: "Add and change " + what + " from a spreadsheet", Args: cobra.ExactArgs(1),
@@ -95,6 +95,7 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 			q.add("days", days)
 			q.add("account", account)
 			q.add("prefix", prefix)
+			q.add("customer", customer)
 			q.add("hashRealm", hashRealm)
 			for field, column := range columns {
 				q.Add("column", field+"="+column)
@@ -128,6 +129,9 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 	f.StringVar(&encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
 	columnFlags(cmd, &columns, &ignored, "the headings of an export")
 	f.BoolVar(&noHeadings, "no-headings", false, "the first row has values; give the columns by number")
+	if kind == "contacts" {
+		f.StringVar(&customer, "customer", "", "`CUSTOMER` of the rows that name none: id or name; not needed with a customer's token")
+	}
 	if kind == "sip-users" {
 		cmd.Long += `
 

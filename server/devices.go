@@ -65,5 +65,5 @@ func (n *Node) deviceFiles(directory provisioning.Directory) http.Handler {
 		}
 	}
 	return provisioning.NewHandler(provisioning.Config{Directory: directory, Realm: n.config.Calls.Realm, Servers: servers,
-		Templates: n.checked.devices.templates, Confidential: n.isConfidential, Clock: n.clock, Logger: logger})
+		Templates: n.checked.devices.templates, Origin: n.deviceOrigin(), Confidential: n.isConfidential, Clock: n.clock, Logger: logger})
 }

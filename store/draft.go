@@ -9,6 +9,7 @@ import (
 // the Store's, and its reads see its writes. The ids of what it creates must be new.
 type Draft interface {
 	NameLister
+	PhoneBookEditor
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 	TariffNamed(ctx context.Context, idOrName string) (Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (Product, error)

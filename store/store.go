@@ -16,6 +16,7 @@ type Store interface {
 	Offices
 	OfficeRecords
 	CallLinks
+	PhoneBooks
 	People
 	Prompts
 	Brands

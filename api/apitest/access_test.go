@@ -178,6 +178,9 @@ func bodies(d tenantData) map[string]string {
 	}
 	all["add-erasure"] = fmt.Sprintf(`{"number":"+49 30 7654321","customerId":%q}`, d.customer.ID)
 	all["add-device"], all["edit-device"] = `{"name":"Desk","vendor":"snom"}`, `{"keys":["101"]}`
+	all["add-contact"] = fmt.Sprintf(`{"name":"Dora","number":"+49 40 5551234","customerId":%q}`, d.customer.ID)
+	all["add-blocked-caller"] = fmt.Sprintf(`{"number":"anonymous","customerId":%q}`, d.customer.ID)
+	all["edit-contact"], all["edit-blocked-caller"] = `{"company":"Diaz"}`, `{"note":"Spam"}`
 	all["start-capture"] = `{"number":"+49 30 7654321"}`
 	all["add-hold"] = `{"number":"+49 30 7654321","reason":"traceback"}`
 	all["export-personal-data"] = all["add-erasure"]
@@ -209,6 +212,7 @@ func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID),
 		"{transcript}", string(d.transcript.ID), "{gateway}", "android", "{device}", "Desk", "{hold}", "nothing", "{capture}", "nothing",
+		"{contact}", "nothing", "{caller}", "nothing",
 		"{video}", "ann-camera.webm", "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
 		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }

@@ -65,7 +65,7 @@ func TestEmployeesReachNothingOfAColleague(t *testing.T) {
 				if r.Tags[0] == "Session" || role == "receptionist" && strings.Contains(r.Description, rest.AlsoReceptionists) {
 					continue
 				}
-				open, filters := strings.Contains(r.Description, rest.AlsoOwners), []string{""}
+				open, filters := strings.Contains(r.Description, rest.AlsoOwners) || slices.Contains(rest.StaffOperations, r.OperationID), []string{""}
 				for name, value := range map[string]string{"customer": string(d.customer.ID), "room": string(d.room.ID), "ended": "true",
 					"conference": string(d.conference.ID), "name": d.room.Name, "roomName": d.room.Name, "search": "one"} {
 					if open && r.takes(name) {

@@ -24,7 +24,11 @@ var portalModules = map[string]string{
 		upload-customer-logo remove-customer-logo`,
 	"views/webhook*": "list-webhooks add-webhook remove-webhook list-deliveries rotate-webhook-secret test-webhook",
 	"views/spreadsheets.js": `export-accounts import-accounts export-customers import-customers export-numbers import-numbers export-rooms
-		import-rooms export-sip-users import-sip-users`,
+		import-rooms export-sip-users import-sip-users export-contacts import-contacts`,
+
+	"views/contacts.js": "list-contacts remove-contact",
+	"views/blocked.js":  "list-blocked-callers remove-blocked-caller",
+	"views/callers.js":  "add-contact edit-contact add-blocked-caller edit-blocked-caller",
 
 	"views/captures.js":  "start-capture list-captures stop-capture download-capture remove-capture",
 	"views/holds.js":     "list-holds add-hold remove-hold",

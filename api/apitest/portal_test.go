@@ -58,7 +58,7 @@ func TestPortalIsForEverybody(t *testing.T) {
 	b := browser.Start(t)
 	room, conference := string(f.one.room.ID), string(f.one.conference.ID)
 	for who, pages := range map[string][]string{
-		"customer": {"", "rooms", "rooms/new", "rooms/" + room, "rooms/" + room + "/edit", "conferences", "conferences/" + conference, "recordings", "personal-data", "transcripts", "transcripts/" + string(f.one.transcript.ID), "usage", "users", "prompts", "spreadsheets/rooms", "webhooks", "webhooks/" + string(f.one.webhook.ID), "audit", "people", "account"},
+		"customer": {"", "rooms", "rooms/new", "rooms/" + room, "rooms/" + room + "/edit", "conferences", "conferences/" + conference, "recordings", "personal-data", "transcripts", "transcripts/" + string(f.one.transcript.ID), "usage", "users", "contacts", "blocked", "prompts", "spreadsheets/rooms", "webhooks", "webhooks/" + string(f.one.webhook.ID), "audit", "people", "account"},
 		"operator": {"cluster", "customers", "customers/sip-users", "customers/tariffs", "spreadsheets/accounts", "prompts", "rooms", "conferences", "conferences/" + conference, "calls", "calls/" + string(f.one.call.ID), "carriers", "codecs", "audit", "people"},
 	} {
 		b.Open(f.server.URL + portal.Prefix)

@@ -36,7 +36,7 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.signInBob()
 	open := []string{ // in an order in which they succeed
-		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "list-user-call-log",
+		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "list-user-call-log", "list-contacts",
 		"get-mailbox", "list-voice-messages", "download-voice-message",
 		"edit-voice-message", "remove-voice-message", "put-mailbox-pin", "remove-mailbox-pin", "add-greeting", "download-greeting",
 		"remove-greeting", "get-phone-setup", "get-phone-credentials", "sign-out", "reset-sip-password",
@@ -56,7 +56,7 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 			own[id] = func() (int, string) { return b.ask(method, path, bodies(f.one)[id]) }
 			closed = []string{path + "?realm=other"}
 			for _, other := range []string{"carol", "Bob", "nobody"} {
-				if op.Tags[0] != "Session" {
+				if op.Tags[0] != "Session" && id != "list-contacts" {
 					closed = append(closed, strings.Replace(path, "/bob", "/"+other, 1))
 				}
 			}

@@ -223,6 +223,7 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
 			op.Tags[0] == "jambonz" && !strings.Contains(path, "/Applications"),
 			strings.Contains(path, "/scripts/"), strings.Contains(path, "/captures"),
+			op.Tags[0] == "Phone book" && method == http.MethodGet,
 			op.Tags[0] == "Voice mail" && op.OperationID != "list-mailboxes",
 			op.Tags[0] == "Office" && !strings.Contains(path, "/customers/") && !strings.HasSuffix(op.OperationID, "-group") &&
 				op.OperationID != "list-groups" &&

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/office"
 	"github.com/conclave-voice/conclave/api/people"
 	"github.com/conclave-voice/conclave/api/personaldata"
+	"github.com/conclave-voice/conclave/api/phonebook"
 	"github.com/conclave-voice/conclave/api/pricing"
 	"github.com/conclave-voice/conclave/api/prompts"
 	"github.com/conclave-voice/conclave/api/recordings"
@@ -69,6 +70,10 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 		return named("number", string(v.ID), v.Number, v.CustomerID, numbers.View(v))
 	case store.CallRule:
 		return named("call-rule", string(v.ID), "", "", carriers.RuleView(v))
+	case store.Contact:
+		return named("contact", string(v.ID), v.Name, v.CustomerID, phonebook.ContactView(v))
+	case store.BlockedCaller:
+		return named("blocked-caller", string(v.ID), v.Number, v.CustomerID, phonebook.BlockedCallerView(v))
 	case store.CallLink:
 		return named("call-link", string(v.ID), v.To, v.CustomerID, numbers.CallLinkView(v))
 	case store.OwnedUser:

@@ -25,6 +25,7 @@ type Store interface {
 	store.Applications
 	store.Offices
 	store.CallLinks
+	store.PhoneBooks
 	store.People
 	store.Prompts
 	store.Reports

@@ -67,6 +67,7 @@ type Copy interface {
 	AccountFinder
 	GroupFinder
 	store.BrandReader
+	store.PhoneBooks
 	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)

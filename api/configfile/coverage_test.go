@@ -132,6 +132,7 @@ const nothing = `
 {tariffs: [], products: [], carriers: [], routes: [], call-rules: [], push-gateways: [], numbers: [], people: [], tokens: [], holds: [],
  branding: {}, retention: {}, customers: [
   {name: Acme, accounts: [], numbers: [], rooms: [], sip-users: [], applications: [], prompts: [], groups: [], callbacks: [], call-links: [],
+    contacts: [], blocked-callers: [],
    webhooks: [], devices: [], people: [], tokens: [], branding: {}, retention: {}, office: {speed-dials: {}, emergency: {locations: {}}}},
   {name: Fraud, domain: "", sip-users: [], blocked: false, accounts: [], people: []}]}`
 
@@ -139,7 +140,7 @@ const nothing = `
 var essential = regexp.MustCompile(`^(\.(customers\.)?(` + `(routes|holds|call-links|webhooks|prompts|products|tariffs\.rates).*|` +
 	`[a-z-]+(\.(account|role|currency|address|action|position|provider|url|script|kind|blocked|granted|off|product|home-site|expires-at).*)?|` +
 	`(tariffs|carriers|push-gateways|people|tokens|accounts|rooms|applications|groups)\.name|(numbers|callbacks)\.number|` +
-	`devices\.(name|sip-user|vendor)|` +
+	`devices\.(name|sip-user|vendor)|contacts\.(name|company|number)|blocked-callers\.number|` +
 	`people\.email|tokens\.customers|accounts\.tariff|sip-users\.(username|realm)|rooms\.code-(space|digits)|` +
 	`groups\.(hours(\.zone)?|menu(\.greeting)?)|office\.(speed-dials.*|emergency(\.locations.*)?)))?$`)
 

@@ -220,6 +220,7 @@ func newCatalogue() catalogue {
 		tariffKind(), productKind(), carrierKind(), routeKind(), callRuleKind(), pushGatewayKind(),
 		customerKind(), accountKind(), numberKind(), roomKind(), userKind(), deviceKind(), applicationKind(),
 		promptKind(), groupKind(), officeKind(), callbackKind(), callLinkKind(), webhookKind(), personKind(), tokenKind(),
+		contactKind(), blockedCallerKind(),
 		brandingKind(inCluster), brandingKind(inCustomer), retentionKind(inCluster), retentionKind(inCustomer), holdKind(),
 	}
 }

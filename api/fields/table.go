@@ -18,6 +18,7 @@ func All() []Table {
 	return []Table{
 		Customers, Accounts, Tariffs, Rates, Products, Carriers, Routes, CallRules, Numbers, Callbacks, CallLinks, Rooms,
 		SIPUsers, Devices, CallForwarding, SpeedDials, Offices, Groups, PushGateways, Applications, Webhooks, People, Tokens, Branding, Retention, Holds,
+		Contacts, BlockedCallers,
 	}
 }
 

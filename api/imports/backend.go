@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/numbers"
+	"github.com/conclave-voice/conclave/api/phonebook"
 	"github.com/conclave-voice/conclave/api/references"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/rooms"
@@ -52,6 +53,9 @@ func spreadsheetKinds(s *rest.Server) []spreadsheetKind {
 		{kind: sheets.SIPUsers, exportAccess: auth.Operator, importAccess: auth.Operator,
 			list: lister(rest.WithScope(sipusers.NewUserResource(s).ListUsers)),
 			find: findSIPUser, create: writer(sipusers.PutUser, "Username"), update: writer(sipusers.EditUser, "Username")},
+		{kind: sheets.Contacts, exportAccess: auth.Reader, importAccess: auth.Manager,
+			list: lister(rest.WithScope(phonebook.NewLists(s.Store, s.Country).Contacts)),
+			find: findContact, create: writer(phonebook.AddContact, ""), update: writer(phonebook.EditContact, "Contact")},
 	}
 }
 
@@ -213,6 +217,24 @@ func findNumber(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, erro
 func findSIPUser(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, error) {
 	u, err := d.SIPUser(ctx, cmp.Or(row.Cell("realm"), d.Realm), row.Name())
 	return found(sipusers.View(u), true, err)
+}
+
+// findContact takes a row without a company for a contact without one, so that it never changes a namesake.
+func findContact(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, error) {
+	if id := row.Cell("id"); id != "" {
+		c, err := d.Contact(ctx, auth.CallerOf(ctx).Scope, store.ContactID(id))
+		return found(phonebook.ContactView(c), true, err)
+	}
+	customer, err := phonebook.Owner(ctx, d, row.Cell("customer"))
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range d.ContactsNamed(ctx, customer, row.Name()) {
+		if company := row.Cell("company"); c.Company == company || c.Company == "" && company == "-" {
+			return phonebook.ContactView(c), nil
+		}
+	}
+	return nil, nil
 }
 
 // findRoom narrows the search to the row's account, because rooms of different accounts may share a name.

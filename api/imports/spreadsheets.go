@@ -97,6 +97,8 @@ type importRequest struct {
 	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of other systems"`
 	Prefix   string `query:"prefix" maxLength:"64" pattern:"^[A-Za-z0-9._-]*$" doc:"Only SIP users: text before each user name"`
 
+	Customer string `query:"customer" maxLength:"255" doc:"Only contacts: the customer of lines that name none. Default: that of the token"`
+
 	HashRealm    string   `query:"hashRealm" maxLength:"253" doc:"Only SIP users: the realm of password hashes whose lines name none"`
 	Column       []string `query:"column,explode" maxItems:"128" doc:"FIELD=COLUMN maps a field to a column's heading or number"`
 	IgnoreColumn []string `query:"ignoreColumn,explode" maxItems:"256" doc:"Heading or number of a column to ignore"`
@@ -105,6 +107,9 @@ type importRequest struct {
 
 func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*rest.Reply[v1.Import], error) {
 	return func(ctx context.Context, in *importRequest) (*rest.Reply[v1.Import], error) {
+		if in.Customer != "" && importer.Kind.Name != sheets.Contacts.Name {
+			return nil, problem.New(http.StatusUnprocessableEntity, "customer: only an import of contacts has one; leave it out")
+		}
 		columns, err := spreadsheet.ParseMappings(in.Column)
 		if err != nil {
 			return nil, problem.New(http.StatusUnprocessableEntity, "%s", err)
@@ -117,6 +122,7 @@ func (h sheetResource) importSheet(importer sheets.Importer) func(context.Contex
 			rest.SkipAudit(ctx)
 		}
 		own := importer
+		own.Customer = in.Customer
 		own.Users = sheets.UserOptions{Account: in.Account, Prefix: in.Prefix, HashRealm: in.HashRealm}
 		own.Mapping = sheets.Mapping{Columns: columns, Ignore: in.IgnoreColumn, NoHeadings: in.NoHeadings}
 		report, err := own.Import(ctx, tables, spreadsheet.DayOrder(in.Days), in.DryRun)

@@ -28,6 +28,8 @@ var (
 		"make-recording-link", "list-recording-links", "revoke-recording-link",
 		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript", "remove-transcript",
 	}
+	// StaffOperations are for SIP users too, and run in the customer's scope.
+	StaffOperations = []string{"list-contacts"}
 	// SwitchboardOperations are for receptionists, and run in the customer's scope. Package rights decides each use.
 	SwitchboardOperations = []string{
 		"open-socket", "read-events", "list-live-calls", "list-presence", "get-sip-user", "list-groups", "get-group-status", "put-agent-login",
@@ -54,6 +56,9 @@ func (e Endpoint) needsOwnPhone(who auth.Caller) bool {
 // actingCaller returns a caller with the role and the scope in which it uses an operation that it is allowed.
 func actingCaller(ctx context.Context, service *auth.Service, e Endpoint, who auth.Caller) (auth.Caller, error) {
 	switch {
+	case slices.Contains(StaffOperations, e.ID) && (who.Role.IsEmployee() || who.Role == auth.RoleUser):
+		who.Scope.AccountID = ""
+		return who, nil
 	case !who.Role.IsEmployee() && !e.needsOwnPhone(who) || slices.Contains(signInOperations, e.ID):
 		return who, nil
 	case who.Role == store.TokenReceptionist && slices.Contains(SwitchboardOperations, e.ID):

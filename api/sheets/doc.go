@@ -1,4 +1,4 @@
-// Package sheets exports customers, accounts, rooms, access numbers and SIP users as CSV or XLSX, and imports them again.
+// Package sheets exports customers, accounts, rooms, access numbers, SIP users and contacts as CSV or XLSX, and imports them again.
 //
 // A [Kind] maps the columns of a spreadsheet to fields of the API's JSON (kinds.go). The package has no rules of its own
 // about the objects: an export reads what the API lists, and an import turns each row into the body of an API request. So a row is

@@ -19,6 +19,7 @@ func (im Importer) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder
 		return nil, err
 	}
 	best.options, best.remarks, best.country, best.newPassword = im.Users, remarks{}, im.Country, im.NewPassword
+	best.customer = im.Customer
 	best.fromAsterisk = slices.ContainsFunc(table.Rows[head].Cells, isAsteriskHeading)
 	if err := best.checkOptions(); err != nil {
 		return nil, err
@@ -139,7 +140,10 @@ func (k Kind) matchLayouts(row spreadsheet.Row, mapped []int) (p *plan, score in
 }
 
 // isKey reports whether one of the kind's columns identifies an object.
-func (k Kind) isKey(column int) bool { return column == 0 || k.columns[column].heading == "id" }
+func (k Kind) isKey(column int) bool {
+	heading := k.columns[column].heading
+	return column == 0 || heading == "id" || k.hasContacts() && slices.Contains([]string{firstName, lastName, "company"}, heading)
+}
 
 // columnFor returns the index of the kind's column that has a compact heading, or -1.
 func (k Kind) columnFor(name string) (i int, isAlias bool) {
@@ -197,7 +201,7 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 		if cells == nil {
 			continue
 		}
-		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: cells, source: row}
+		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: cells, source: row, perCustomer: p.kind.hasContacts()}
 		if len(l.cells) == 0 || p.isTotal(l) { // a note, or sums
 			unread = append(unread, row)
 			continue
@@ -228,6 +232,9 @@ func (p *plan) cellsOf(row spreadsheet.Row) (cells map[string]string, err error)
 		}
 		err = cmp.Or(err, invalid)
 	}
+	if p.kind.hasContacts() {
+		p.tidyContact(cells)
+	}
 	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" })
 	return cells, err
 }
@@ -236,6 +243,9 @@ func (p *plan) cellsOf(row spreadsheet.Row) (cells map[string]string, err error)
 func (p *plan) isTotal(l Row) bool {
 	if !spreadsheet.IsTotal(l.IDOrName()) {
 		return false
+	}
+	if p.kind.hasContacts() {
+		return l.Cell("number")+l.Cell("mobile") == ""
 	}
 	if p.foreign != nil { // its names are digits
 		return true

@@ -54,6 +54,8 @@ type Importer struct {
 	Create, Update Schema
 	// Users is the zero value for other kinds than SIPUsers.
 	Users UserOptions
+	// Customer is that of the contacts whose rows name none. It may be empty.
+	Customer string
 	// Realm is the node's.
 	Realm string
 	// NewPassword generates one for a SIP user.

@@ -69,7 +69,7 @@ var cellForms = map[fields.Kind]cellForm{
 var idColumn = column{"id", "id", "", textCell}
 
 // Kinds are all kinds that have a spreadsheet.
-var Kinds = []Kind{Customers, Accounts, Rooms, Numbers, SIPUsers}
+var Kinds = []Kind{Customers, Accounts, Rooms, Numbers, SIPUsers, Contacts}
 
 // Customers is the spreadsheet of customers.
 var Customers = Kind{Name: "customers", singular: "customer", columns: columnsOf(fields.Customers)}

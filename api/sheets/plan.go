@@ -22,6 +22,7 @@ type plan struct {
 	columns  []int        // for each column of the kind, its index in the file, or -1
 	foreign  *foreignList // nil if the file has the kind's own headings
 	options  UserOptions
+	customer string // as in Importer
 	remarks  remarks
 	ignored  []string
 	warnings []string
@@ -111,7 +112,7 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 func (p *plan) references(views []object) []string {
 	ids := map[string]bool{}
 	for i, c := range p.kind.columns {
-		if c.form != referenceCell || p.columns[i] < 0 && p.options.Account == "" {
+		if c.form != referenceCell || p.columns[i] < 0 && p.options.Account+p.customer == "" {
 			continue
 		}
 		for _, view := range views {
@@ -200,7 +201,11 @@ func (p *plan) unchanged(c column, value, current any) (old string, same bool) {
 		}
 		return p.names[old], store.SameName(p.names[old], cell)
 	case phoneCell:
-		if typed, err := p.country.Typed(cell); err == nil {
+		parse := p.country.Typed
+		if p.kind.hasContacts() {
+			parse = p.country.Listed
+		}
+		if typed, err := parse(cell); err == nil {
 			cell = typed
 		}
 	case flagCell, countCell:

@@ -16,6 +16,8 @@ type Row struct {
 	source      spreadsheet.Row
 	// impliedAccount is set if its account is that of the UserOptions.
 	impliedAccount bool
+	// perCustomer is set if its name is unique only within its customer.
+	perCustomer bool
 	// firstOfBlock is set if the row is one number of a block.
 	firstOfBlock string
 }
@@ -38,5 +40,9 @@ func (r Row) identity() string {
 	if clean, err := store.CleanName(name); err == nil {
 		name = clean
 	}
-	return strings.Join([]string{name, r.cells["realm"], r.cells["domain"], r.cells["account"]}, "\x00")
+	customer := ""
+	if r.perCustomer {
+		customer = r.cells["customer"]
+	}
+	return strings.Join([]string{name, r.cells["realm"], r.cells["domain"], r.cells["account"], r.cells["company"], customer}, "\x00")
 }

@@ -12,11 +12,11 @@ type Contact struct {
 
 // AddContact needs a number, a mobile number, or both.
 type AddContact struct {
-	Customer string `json:"customer,omitempty" maxLength:"255" doc:"Id or name. Default: that of the token"`
-	Name     string `json:"name" minLength:"1" maxLength:"100" doc:"Unique within its company"`
-	Company  string `json:"company,omitempty" maxLength:"100"`
-	Number   string `json:"number,omitempty" maxLength:"64" doc:"In any usual notation" example:"+49 (0)89 12345-0"`
-	Mobile   string `json:"mobile,omitempty" maxLength:"64"`
+	CustomerID string `json:"customerId,omitempty" maxLength:"255" doc:"Id or name. Default: that of the token"`
+	Name       string `json:"name" minLength:"1" maxLength:"100" doc:"Unique within its company"`
+	Company    string `json:"company,omitempty" maxLength:"100"`
+	Number     string `json:"number,omitempty" maxLength:"64" doc:"In any usual notation" example:"+49 (0)89 12345-0"`
+	Mobile     string `json:"mobile,omitempty" maxLength:"64"`
 }
 
 // EditContact changes the fields that it has. An empty text clears one.
@@ -37,9 +37,9 @@ type BlockedCaller struct {
 
 // AddBlockedCaller blocks a caller.
 type AddBlockedCaller struct {
-	Customer string `json:"customer,omitempty" maxLength:"255" doc:"Id or name. Default: that of the token"`
-	Number   string `json:"number" minLength:"1" maxLength:"64" doc:"A number, a prefix that ends in *, or anonymous" example:"+49 900*"`
-	Note     string `json:"note,omitempty" maxLength:"100"`
+	CustomerID string `json:"customerId,omitempty" maxLength:"255" doc:"Id or name. Default: that of the token"`
+	Number     string `json:"number" minLength:"1" maxLength:"64" doc:"A number, a prefix that ends in *, or anonymous" example:"+49 900*"`
+	Note       string `json:"note,omitempty" maxLength:"100"`
 }
 
 // EditBlockedCaller changes the fields that it has.

@@ -11,6 +11,7 @@ import (
 // Catalogue is the stored data that call setup reads.
 type Catalogue interface {
 	Offices
+	store.PhoneBooks
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)

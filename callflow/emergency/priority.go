@@ -75,6 +75,13 @@ func (s *Service) expected(called telephone.Number) string {
 	return ""
 }
 
+// MayBeCallback reports whether an admitted call may come from an emergency service. That includes those which AdmitCallback leaves to
+// the number's usual target, and those which a trusted network marks (RFC 7090).
+func (s *Service) MayBeCallback(c *call.Call, in *signaling.Invite) bool {
+	marked := slices.ContainsFunc(in.Header("Priority"), func(v string) bool { return strings.EqualFold(v, "psap-callback") })
+	return c.Party.Emergency != nil || marked && c.Party.Asserted || s.expected(s.node.Called(in)) != ""
+}
+
 // GoesFirst reports whether an INVITE is to be admitted before overload control sees it.
 func (s *Service) GoesFirst(in *signaling.Invite) bool {
 	if !s.HasRoutes() || in.Flow().Internal() || !s.MayBeUrgent(s.node.Called(in)) {

@@ -164,6 +164,10 @@ func (i *Identity) connected(p roster.Party) (_ call.Connected, known bool) {
 	case strings.Contains(to.Number, ":"):
 		uri, _ := signaling.ReadContact(to.Number) // one that cannot be read has no user
 		to.Number = uri.User
+	case p.User == "" && c.Party.User != "":
+		ctx, cancel := c.Node.StoreContext(context.Background())
+		defer cancel()
+		to.Name = cmp.Or(names.ContactName(ctx, i.member.room.CustomerID, c.Node.Country.Read(to.Number)), to.Name)
 	}
 	return to, to.Number != ""
 }

@@ -138,6 +138,9 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	if audience != identity.Carrier && in.Caller.Customer == payer.Customer {
 		d.showPBXNumber(ctx, in)
 	}
+	if audience == identity.Phone && in.Caller.User == "" {
+		in.shown.Name = cmp.Or(d.config.Directory.ContactName(ctx, payer.Customer, d.node.Country.Read(in.shown.Number)), in.shown.Name)
+	}
 	in.shown.IMS, in.shown.Emergency = session, in.emergencyTo(target)
 	in.Waiting.intercom = target.Grant.Intercom
 	if in.Waiting.intercom {

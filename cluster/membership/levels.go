@@ -43,6 +43,9 @@ const Devices Feature = "devices"
 // CallRecording records the calls of users and queues. An older node records none of them, and drops the settings when it edits them.
 const CallRecording Feature = "call recording"
 
+// PhoneBooks are contacts and blocked callers. An older node lets a blocked caller through, and replays neither after a restore.
+const PhoneBooks Feature = "phone books and blocked callers"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -58,6 +61,7 @@ var featureLevels = map[Feature]uint64{
 	CallRecording:     14,
 	ManagerPhones:     14,
 	PBXTrunks:         14,
+	PhoneBooks:        14,
 	Devices:           14,
 	Protection:        14,
 	PackedTraces:      14,

@@ -107,8 +107,13 @@ func callEmergencyCallerBack(w *world) {
 	talks(neighbour, main, desk)
 	w.command("accounts", "block", f.account)
 	service.headers = nil
+	f.block(service.name)
 	talks(service, main, ann)
 	f.pays(f.account, "0.20")
+
+	w.command("accounts", "unblock", f.account)
+	w.must(ann.line.Unregister(w.ctx))
+	talks(service, main, desk) // the number's usual target gets the callback, although its caller is blocked
 }
 
 func limitEmergencyCallers(w *world) {

@@ -23,7 +23,8 @@ const (
 	searchHeader = "Conclave-Search"
 	maxSearch    = 64 // characters
 	// maxListed also bounds the presence subscriptions of a page.
-	maxListed = 50
+	maxListed   = 50
+	maxContacts = 20
 	// A user may search searchBurst times at a node, and then once in each searchInterval.
 	searchBurst    = 30
 	searchInterval = time.Second
@@ -31,9 +32,10 @@ const (
 	maxQueries, maxQueriesEach = 64, 16
 )
 
-// Users finds SIP users. replica.Reader implements it.
+// Users finds SIP users and contacts. replica.Reader implements it.
 type Users interface {
 	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
+	ListContacts(ctx context.Context, s store.Scope, p store.Page) ([]store.Contact, error)
 }
 
 // Service answers the searches of a node's softphone pages.
@@ -60,6 +62,7 @@ type document struct {
 	Self       colleague   `json:"self"`
 	Colleagues []colleague `json:"colleagues"`
 	More       bool        `json:"more,omitempty"` // match the search
+	Contacts   []contact   `json:"contacts,omitempty"`
 	// Locations are the names among which the user chooses for emergency calls.
 	Locations []string `json:"locations,omitempty"`
 	turn.Grant
@@ -102,6 +105,7 @@ func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIP
 	for _, u := range users[:min(len(users), maxListed)] {
 		d.Colleagues = append(d.Colleagues, colleagueOf(u))
 	}
+	d.Contacts = s.contacts(ctx, account.CustomerID, text)
 	emergency := len(s.node.Carriers.EmergencyRoutes()) > 0
 	if emergency && text == "" {
 		d.Locations = slices.Sorted(maps.Keys(s.Settings(ctx, account.CustomerID).Emergency.Locations))

@@ -70,6 +70,7 @@ func (a *Application) park(ctx context.Context, c *call.Call) (call.Acceptance, 
 	}
 	now := c.Now()
 	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
+	shown.Name = cmp.Or(a.directory.ContactName(ctx, c.Payer.Customer, c.Node.Country.Read(shown.Number)), shown.Name)
 	p := a.attach(c, state{
 		Parker: a.parkerOf(c), Number: shown.Number, Name: shown.Name, Since: now.UTC(), RingsAt: now.Add(a.settings(c).ParkTime),
 	})

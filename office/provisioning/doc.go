@@ -8,5 +8,7 @@
 // A request is answered from the replica (handler.go). Its [Settings] are escaped for the vendor's format before a template sees them
 // (settings.go), so an operator's own template cannot forget that. A file has no timestamp, because phones reload a file that has changed.
 //
+// The same URL serves the phone book, which has the colleagues and the customer's contacts (phonebook.go).
+//
 // A new vendor needs a store.Vendor, an entry in formats, a template, and its name in api/v1 and api/fields.
 package provisioning

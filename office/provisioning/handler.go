@@ -1,6 +1,7 @@
 package provisioning
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -34,6 +35,8 @@ type Directory interface {
 	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	Office(ctx context.Context, c store.CustomerID) (store.Office, error)
+	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
+	ListContacts(ctx context.Context, s store.Scope, p store.Page) ([]store.Contact, error)
 }
 
 // Config configures a Handler.
@@ -42,6 +45,7 @@ type Config struct {
 	Realm     string
 	Servers   []Server // one or two
 	Templates Templates
+	Origin    string // of the devices' URLs
 	// Confidential reports whether the response to a request may have a password.
 	Confidential func(*http.Request) bool
 	Clock        clockwork.Clock
@@ -102,6 +106,8 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 		return err
 	case !h.devices.Allow(l.device.ID, h.config.Clock.Now()):
 		return errTooOften
+	case name != "" && name == format.phoneBook:
+		return h.servePhoneBook(ctx, w, l)
 	case name != "" && !format.files.MatchString(name):
 		return store.ErrNotFound
 	}
@@ -109,15 +115,25 @@ func (h *Handler) serve(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	if format.phoneBook == "" {
+		if settings.PhoneBook, err = h.config.phoneBookOf(ctx, l.user); err != nil {
+			return err
+		}
+	}
+	settings.URL = cmp.Or(h.config.Origin, "https://"+r.Host) + Prefix + t.encode()
 	file, err := h.config.Templates.render(l.device.Vendor, settings)
 	if err != nil {
 		return err
 	}
 	h.config.Logger.Info("device fetched its settings", "user", l.user.Username, "device", l.device.ID, "source", from.Addr())
-	w.Header().Set("Content-Type", format.contentType())
+	send(w, format.contentType(), file)
+	return nil
+}
+
+func send(w http.ResponseWriter, contentType string, file []byte) {
+	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(file))) // spares simple clients the chunked encoding
 	_, _ = w.Write(file)                                      // the phone may have gone
-	return nil
 }
 
 // login is what a valid URL stands for.

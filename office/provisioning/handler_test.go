@@ -96,7 +96,8 @@ func (o *office) get(url string, status int, parts ...string) string {
 	w := httptest.NewRecorder()
 	o.handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, url, nil))
 	body := w.Body.String()
-	if w.Code != status || w.Header().Get("Cache-Control") != "no-store" || strings.Contains(body, password) != (status == 200) {
+	isSettings := status == 200 && !strings.Contains(url, "/phonebook.")
+	if w.Code != status || w.Header().Get("Cache-Control") != "no-store" || strings.Contains(body, password) != isSettings {
 		o.Fatalf("%s: %d, want %d\n%v\n%s", url, w.Code, status, w.Header(), body)
 	}
 	for _, part := range parts {

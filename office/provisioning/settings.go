@@ -25,6 +25,10 @@ type Settings struct {
 	Zone            *Zone   // may be nil
 	// Keys always has store.MaxLampKeys elements, because a phone keeps a key that its file leaves out.
 	Keys []Key
+	// URL is the device's, without a file name. Its phone book is there.
+	URL string
+	// PhoneBook is set for a vendor whose phones take it from their settings.
+	PhoneBook []Entry
 }
 
 // Key is a lamp key. An unused one has no Target.
@@ -32,6 +36,9 @@ type Key struct {
 	Target, Label string
 	Pickup        string // as in Settings, if the target is an extension
 }
+
+// HostAndPath returns URL without its scheme.
+func (s Settings) HostAndPath() string { return strings.TrimPrefix(s.URL, "https://") }
 
 // Servers returns Server and Backup.
 func (s Settings) Servers() []Server {
@@ -44,6 +51,7 @@ func (s Settings) Servers() []Server {
 // escaped returns the settings with all texts escaped that do not come from the operator.
 func (s Settings) escaped(escape func(string) string) Settings {
 	texts := []*string{&s.User, &s.Domain, &s.Address, &s.Name, &s.Label, &s.Login, &s.Password, &s.Realm, &s.VoiceMail, &s.Pickup}
+	s.URL, s.PhoneBook = escape(s.URL), escapeEntries(s.PhoneBook, escape)
 	s.Keys = slices.Clone(s.Keys)
 	for i := range s.Keys {
 		texts = append(texts, &s.Keys[i].Target, &s.Keys[i].Label, &s.Keys[i].Pickup)

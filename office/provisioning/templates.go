@@ -26,16 +26,18 @@ type format struct {
 	// A MAC address in it is not checked, because it is no secret.
 	urlSuffix string
 	files     *regexp.Regexp
+	// phoneBook is the name of that file, or empty if the settings contain it.
+	phoneBook string
 }
 
 var formats = map[store.Vendor]format{
 	// It first tries MAC.boot, y000000000000.boot and its model's y0000000000NN.cfg.
-	store.Yealink: {"yealink.cfg", false, "/", regexp.MustCompile(`^[[:xdigit:]]{12}\.cfg$`)},
+	store.Yealink: {"yealink.cfg", false, "/", regexp.MustCompile(`^[[:xdigit:]]{12}\.cfg$`), "phonebook.xml"},
 	// It also tries the binary cfgMAC, and cfgMODEL.xml and cfg.xml.
-	store.Grandstream: {"grandstream.xml", true, "", regexp.MustCompile(`^cfg[[:xdigit:]]{12}\.xml$`)},
+	store.Grandstream: {"grandstream.xml", true, "", regexp.MustCompile(`^cfg[[:xdigit:]]{12}\.xml$`), "phonebook.xml"},
 	// It also tries snom-MAC.xml.
-	store.Snom:     {"snom.xml", true, "/snom.xml", regexp.MustCompile(`^snom\.xml$`)},
-	store.Linphone: {"linphone.xml", true, "/linphone.xml", regexp.MustCompile(`^linphone\.xml$`)},
+	store.Snom:     {"snom.xml", true, "/snom.xml", regexp.MustCompile(`^snom\.xml$`), ""},
+	store.Linphone: {"linphone.xml", true, "/linphone.xml", regexp.MustCompile(`^linphone\.xml$`), "phonebook.vcf"},
 }
 
 func (f format) contentType() string {
@@ -47,16 +49,20 @@ func (f format) contentType() string {
 
 // escape keeps a text from adding a setting. XML gets no line breaks either, because phones save its values in files of lines.
 func (f format) escape(text string) string {
-	text = strings.Map(func(r rune) rune {
+	text = oneLine(text)
+	if f.isXML {
+		return html.EscapeString(text)
+	}
+	return yealinkMacros.Replace(text)
+}
+
+func oneLine(text string) string {
+	return strings.Map(func(r rune) rune {
 		if unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp, unicode.Noncharacter_Code_Point) {
 			return ' '
 		}
 		return r
 	}, text)
-	if f.isXML {
-		return html.EscapeString(text)
-	}
-	return yealinkMacros.Replace(text)
 }
 
 // yealinkMacros replaces the signs of %NULL% and ${NAME} by their full-width forms, because the format has no escapes.
@@ -105,7 +111,8 @@ func (t Templates) override(vendor store.Vendor, file string) error {
 	}
 	bare := Settings{Keys: make([]Key, store.MaxLampKeys)}
 	full := Settings{Backup: &Server{}, VoiceMail: "*97", Pickup: "**", Zone: &Zone{Saving: 3600},
-		Keys: slices.Repeat([]Key{{"101", "Ann", "**"}}, store.MaxLampKeys)}
+		PhoneBook: []Entry{{Name: "Ann", Number: "101", Mobile: "+491715550100"}},
+		Keys:      slices.Repeat([]Key{{"101", "Ann", "**"}}, store.MaxLampKeys)}
 	for _, s := range []Settings{bare, full} {
 		text, err := t.render(vendor, s)
 		if err == nil && formats[vendor].isXML {

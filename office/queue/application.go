@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	}
 	c.Payer = call.PayerOf(c.Target)
 	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
+	shown.Name = cmp.Or(a.directory.ContactName(ctx, c.Payer.Customer, c.Node.Country.Read(shown.Number)), shown.Name)
 
 	a.admitting.Lock()
 	defer a.admitting.Unlock()

@@ -87,7 +87,8 @@ func (a *Application) callerOf(ctx context.Context, c *call.Call, colleague stri
 	if user, customer := a.Directory.User(ctx, colleague); customer == c.Target.CustomerID {
 		return mailbox.Caller{Number: user.LocalName(), Name: user.Name, Extension: user.ShortNumber()}
 	}
-	return mailbox.Caller{Number: c.Row.From, Name: c.Party.Name}
+	contact := a.Directory.ContactName(ctx, c.Target.CustomerID, c.Node.Country.Read(c.Row.From))
+	return mailbox.Caller{Number: c.Row.From, Name: cmp.Or(contact, c.Party.Name)}
 }
 
 // Restore needs neither the database nor its replica.

@@ -10,6 +10,7 @@ import (
 var blockTests = []test{
 	{"ACustomersBlockCoversItsAccounts", testCustomerBlock},
 	{"CallLinksAreListedAndRevoked", testCallLinks},
+	{"PhoneBooksAreSortedSearchedAndSeparate", testPhoneBooks},
 }
 
 func testCustomerBlock(f *fixture) {

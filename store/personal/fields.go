@@ -45,7 +45,7 @@ const (
 
 // auditedFields has the last parts of the fields' dotted names. A * is any key of a map. All other fields are settings.
 var auditedFields = map[content][]string{
-	attribute: strings.Fields(`name extension device identity customername accountname callername fromname displayname
+	attribute: strings.Fields(`name company extension device identity customername accountname callername fromname displayname
 		city postcode street housenumber floor room latitude longitude locationid endpointid networks codespace`),
 	reference: strings.Fields(`username user users sipuser sipuserid email owner members listeners frontdesk agent startedby stoppedby
 		number numbers from to caller called callerid party parties contact target destination dial transfer sipuri uri referto calls

@@ -16,6 +16,7 @@ import (
 // Reads has the queries of call setup. The store and its replica implement it.
 type Reads interface {
 	store.BrandReader
+	store.PhoneBooks
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)

@@ -79,6 +79,8 @@ var parts = []part{
 	{offices, "office", officeColumns, []string{"customer_id"}},
 	{groups, "call_group", groupColumns, []string{"id"}},
 	{callLinks, "call_link", callLinkColumns, []string{"id"}},
+	{contacts, "contact", contactColumns, []string{"customer_id"}},
+	{blockedCallers, "blocked_caller", blockedCallerColumns, []string{"customer_id"}},
 	{callRules, "call_rule", ruleColumns, []string{"id"}},
 	{apiTokens, "api_token", tokenColumns, []string{"id"}},
 	{carriers, "carrier", carrierColumns, []string{"id"}},

@@ -30,6 +30,7 @@ type draft struct {
 	*numberDraft
 	*userDraft
 	*domainDraft
+	*phoneBookDraft
 	groupDraft
 	codes    *codeDraft
 	tariffs  *table[store.Tariff]
@@ -66,6 +67,9 @@ type pass struct {
 	nameLists  int // calls of NamesOf
 
 	writePerson func(store.People) error // may be nil
+
+	// added counts the new contacts and blocked callers, by table and customer.
+	added map[key]int
 }
 
 // auditedChange becomes an entry of the audit trail when the draft is saved.
@@ -82,6 +86,7 @@ func newDraft(s *Store) *draft {
 	d.userDraft = newUserDraft(d) // it indexes the numbers and accounts
 	d.domainDraft = newDomainDraft(d)
 	d.groupDraft = groupDraft{d}
+	d.phoneBookDraft = newPhoneBookDraft(d)
 	d.tariffs = newTable(d, tariffs, tariffColumns, scanTariff, "id", func(t store.Tariff) key { return keyOf(t.ID) })
 	d.products = newTable(d, products, productColumns, scanProduct, "id", func(p store.Product) key { return keyOf(p.ID) })
 	d.programs = newTable(d, applications, applicationColumns, scanApplication, "id", func(p store.Program) key { return keyOf(p.ID) })
@@ -159,7 +164,7 @@ func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, e
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		d.pass = pass{referred: map[entity][]string{}, namedRooms: map[key][]store.Room{}}
+		d.pass = pass{referred: map[entity][]string{}, namedRooms: map[key][]store.Room{}, added: map[key]int{}}
 		d.codes.rewind()
 		for _, t := range d.tables {
 			t.reset()

@@ -134,6 +134,7 @@ func (d *draft) plan() (*pipeline, error) {
 	d.references.offices.write(p)
 	d.references.links.write(p)
 	d.references.links.remove(p)
+	d.writePhoneBooks(p)
 	d.guardDomains(p)
 	d.pbxHosts.guard(p)
 	// Last, because on CockroachDB this lock against a removal ([kind.remove]) also blocks an account's calls.

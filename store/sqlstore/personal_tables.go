@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -201,6 +202,10 @@ var configurationTables = []personalTable{
 		erased: erasedColumns{texts: "settings"}},
 	{kind: "call link", name: "call_link", customer: "t.customer_id", label: "t.name",
 		erased: erasedColumns{texts: "target, name"}},
+	{kind: "contact", name: "contact", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{names: "name, company, number, mobile"}},
+	{kind: "blocked caller", name: "blocked_caller", customer: "t.customer_id", label: "t.number",
+		erased: erasedColumns{names: "number", texts: "note"}},
 	{kind: "application", name: "application", customer: "t.customer_id", label: "t.name",
 		erased: erasedColumns{texts: "name, url, fallback_url, status_url, script, variables"}},
 	{kind: "webhook", name: "webhook", customer: "t.customer_id", label: "t.id",
@@ -217,6 +222,10 @@ var configurationTables = []personalTable{
 
 func scrubAuditEntry(s personal.Subject, row personalRow, column, value string) string {
 	entry := personal.AuditEntry{Subject: s, Kind: row.label, Own: row.own, Prose: row.prose != 0}
+	if row.label == "contact" || row.label == "blocked-caller" { // the name or note beside a number is about the same person
+		entry.Own = entry.Own || s.Kind == personal.Number &&
+			slices.ContainsFunc(row.values, func(v string) bool { return entry.ScrubFields(v) != v })
+	}
 	if column == "fields" {
 		return entry.ScrubFields(value)
 	}

@@ -54,6 +54,8 @@ var unerasedColumns = map[string]string{
 	"brand_logo":              "image",
 	"call_rule":               "source transport action",
 	"office":                  "",
+	"contact":                 "",
+	"blocked_caller":          "",
 	"call_link":               "",
 	"room": `code_space host_code guest_code home_site guest_role entry_sound exit_sound keys language record_mode record_format
 		schedule after_cut interpretation captions`,

@@ -19,7 +19,8 @@ import (
 var (
 	globalTables = []string{"customer", "tariff", "rate", "tariff_rate", "product", "product_service", "sip_user", "api_token", "call_rule", "room_code",
 		"room", roomOwners, "application", "access_number", "carrier", "route", "callback_phone", "customer_callback_phone", "push_gateway",
-		"person", "customer_prompt", "prompt_sound", "office", "call_group", "call_link", "recording_link", "brand", "brand_logo"}
+		"person", "customer_prompt", "prompt_sound", "office", "call_group", "call_link", "recording_link", "brand", "brand_logo",
+		"contact", "blocked_caller"}
 	regionalTables = []string{"node_run", "conference", "conference_event", "participant", "xdr", "call", "call_step", "recording", "recording_segment",
 		"transcript", "transcript_line"}
 )

@@ -183,7 +183,7 @@ func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name st
 
 func (s *Store) DeleteCustomer(ctx context.Context, id store.CustomerID, at time.Time) error {
 	return customerKind.remove(ctx, s, string(id), at, "remove what uses it first", func(q tx, c store.Customer) (err error) {
-		if c.Domain != "" {
+		if err = deletePhoneBook(ctx, q, id); err == nil && c.Domain != "" {
 			_, err = q.ExecContext(ctx, "UPDATE customer SET sip_domain = '' WHERE id = $1", id)
 		}
 		return err

@@ -48,6 +48,7 @@ var stagedRows = map[string]string{
 
 	"account": ofCustomers, "room": ofCustomers, "application": ofCustomers, "call_group": ofCustomers, "office": ofCustomers,
 	"call_link": ofCustomers, "customer_callback_phone": ofCustomers, "customer_prompt": ofCustomers, "webhook": ofCustomers,
+	"contact": ofCustomers, "blocked_caller": ofCustomers,
 
 	"access_number": ofThemOrOperator, "person": ofThemOrOperator, "api_token": ofThemOrOperator, "brand": ofThemOrOperator,
 	"brand_logo": ofThemOrOperator, "retention": ofThemOrOperator,

@@ -239,6 +239,7 @@ var causes = map[store.ReleaseCause]string{
 	store.CauseEnded:         "its conference ended, or the other party left",
 	store.CauseFunds:         "the account's funds were used up",
 	store.CauseBlocked:       "the account or the user is blocked",
+	store.CauseCallerBlocked: "it is on the list of blocked callers",
 	store.CauseTimeLimit:     "it reached the account's maximum call time",
 	store.CauseOutage:        "the funds could not be confirmed while the database was unavailable",
 	store.CauseLost:          "it could not be reached any more",

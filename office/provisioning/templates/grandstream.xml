@@ -19,6 +19,12 @@
     <item name="account.1.sip.voicemail.number">{{.VoiceMail}}</item>
     <item name="account.1.sip.subscribe.forMwi">Yes</item>
     <item name="account.1.sip.blf.callPickup.prefix">{{.Pickup}}</item>
+    {{- block "phonebook" .}}
+    <item name="phonebook.download.mode">EnabledUseHTTPS</item>
+    <item name="phonebook.download.server">{{.HostAndPath}}</item>
+    <item name="phonebook.download.interval">120</item>
+    <item name="phonebook.download.removeEditedEntries">No</item>
+    {{- end}}
     {{- with .Zone}}
     <item name="dateTime.timezone">customize</item>
     <item name="dateTime.timezone.custom">{{.POSIX}}</item>

@@ -30,5 +30,10 @@
     <entry name="voicemail_uri" overwrite="true">{{with $.VoiceMail}}sip:{{.}}@{{$.Domain}}{{end}}</entry>
   </section>
   {{- end}}
+  {{- block "phonebook" .}}
+  <section name="misc">
+    <entry name="contacts-vcard-list" overwrite="true">{{.URL}}/phonebook.vcf</entry>
+  </section>
+  {{- end}}
   {{- block "extra" .}}{{end}}
 </config>

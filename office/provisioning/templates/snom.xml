@@ -33,5 +33,17 @@
     </fkey>
     {{- end}}{{end}}
   </functionKeys>
+  {{- /* Only a complete directory makes the phone drop the contacts that were removed. */}}
+  {{- block "phonebook" .}}
+  <tbook e="2" complete="true">
+    {{- $index := 0}}{{range $entry := .PhoneBook}}{{range .Numbers}}
+    <item context="active" type="none" index="{{$index}}">{{$index = add $index 1}}
+      <name>{{$entry.Name}}</name>
+      <number>{{.}}</number>
+      <number_type>{{if eq . $entry.Mobile}}mobile{{else}}business{{end}}</number_type>
+    </item>
+    {{- end}}{{end}}
+  </tbook>
+  {{- end}}
 </settings>
 {{- define "transition"}}{{printf "%02d.%02d.%02d %02d:%02d:00" .Month .Week .Weekday .Hour .Minute}}{{end}}

@@ -9,6 +9,7 @@ const lines = {
   transcript: 'M3 5h18v14H3zM6.5 12h3M12.5 12h5M6.5 15.5h7M16.5 15.5h1',
   recording: 'M12 3a3 3 0 0 0-3 3v5a3 3 0 0 0 6 0V6a3 3 0 0 0-3-3zM6 11a6 6 0 0 0 12 0M12 17v4',
   voicemail: 'M6.5 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM17.5 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM6.5 16h11',
+  book: 'M5 3.5h14v17H5zM3 8h3M3 16h3M12 7.5a2 2 0 1 0 0 4 2 2 0 0 0 0-4M8.5 16.5a3.7 3.7 0 0 1 7 0',
   group: 'M9.5 3.5h5v5h-5zM3 15.5h5v5H3zM16 15.5h5v5h-5zM12 8.5V12M5.5 15.5V12h13v3.5',
   application: 'M8 7l-5 5 5 5M16 7l5 5-5 5M13.5 5l-3 14',
   switchboard: 'M4 13a8 8 0 0 1 16 0v4a4 4 0 0 1-4 4h-3M4 13h3v5H4zM17 13h3M17 13v5h3',

@@ -27,6 +27,7 @@ export const pages = Object.entries({
   [t('Phone')]: [
     { name: 'my-voicemail', title: t('Voice mail'), icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
     { name: 'my-calls', title: t('Call history'), icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
+    { name: 'contacts', title: t('Phone book'), icon: 'book', roles: ['user', ...employee], module: () => import('./views/contacts.js') },
     { name: 'my-forwarding', title: t('Forwarding'), icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
     { name: 'my-phone', title: t('My phone'), icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
   ],
@@ -43,6 +44,8 @@ export const pages = Object.entries({
     { name: 'office', title: t('Office settings'), parent: 'users', roles: all, module: () => import('./views/office.js') },
     { name: 'groups', title: t('Call groups'), icon: 'group', roles: all, module: () => import('./views/groups.js') },
     { name: 'queues', title: t('Wallboard'), parent: 'groups', roles: all, module: () => import('./views/queues.js') },
+    { name: 'contacts', title: t('Phone book'), icon: 'book', roles: all, module: () => import('./views/contacts.js') },
+    { name: 'blocked', title: t('Blocked callers'), parent: 'contacts', roles: all, module: () => import('./views/blocked.js') },
     { name: 'applications', title: t('Applications'), icon: 'application', roles: all, module: () => import('./views/applications.js') },
   ],
   [t('Business')]: [

@@ -80,6 +80,11 @@ export const refusals = {
   // Call recording
 
   // Phone book and blocked callers
+  'contact-number': () => t('Enter a phone number, a mobile number, or both.'),
+  'contact-exists': () => t('The phone book already has this contact. Edit it there, or change the name.'),
+  'blocked-already': () => t('This is blocked already.'),
+  'plain-text': () => t('This is too long, or has invisible characters. Type it again.'),
+  'phone-book-upgrade': () => t('The phone system is being upgraded. Try again later.'),
 
   // Numbers, groups and opening hours
 

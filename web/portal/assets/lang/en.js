@@ -8,4 +8,9 @@ export default {
   'Next|meetings': 'Next',
   'To|callee': 'To',
   'From|caller': 'From',
+  'Set|state': 'Set',
+  'From|date': 'From',
+  '{count} fields.one': '{count} field',
+  'Import {count} lines.one': 'Import {count} line',
+  'Imported {count} lines..one': 'Imported {count} line.',
 };

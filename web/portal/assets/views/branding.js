@@ -6,7 +6,9 @@ import { applyBrand, fetchAppearance, loadLogo, mark, paint } from '../brand.js'
 import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
+import { t } from '../i18n.js';
 import { editObject, picker } from '../editor.js';
+import { FieldError } from '../fielderrors.js';
 import { field } from '../forms.js';
 import { head, link, panel } from '../parts.js';
 
@@ -48,20 +50,20 @@ export function draw(data) {
   const { own } = data, operator = me.role === 'operator';
   const editor = new Editor(data);
   return [
-    head(operator && own.customerId ? `Branding of ${own.customerName}` : 'Branding',
+    head(operator && own.customerId ? `Branding of ${own.customerName}` : t('Branding'),
       operator && own.customerId && link('/branding', 'Your own branding', { class: 'button' }),
       operator && button(own.customerId ? 'Another customer' : 'A customer’s branding', chooseCustomer)),
     h('p', { class: 'soft' }, own.customerId
-      ? 'Guests see this on the meeting page of each room. What you leave empty comes from the provider’s branding.'
+      ? t('Guests see this on the meeting page of each room. What you leave empty comes from the provider’s branding.')
       : 'Shown on the portal, the sign-in page, meeting pages and e-mails. Customers can set their own for their meeting pages.'),
     // The key changes with each save, which replaces the form and so clears its file field.
     h('div', { class: 'columns branding', key: JSON.stringify(own), own: true },
-      h('div', null, editor.form), h('div', null, panel('Preview', editor.previews))),
+      h('div', null, editor.form), h('div', null, panel(t('Preview'), editor.previews))),
   ];
 }
 
 async function chooseCustomer() {
-  const fields = [picker('Customer', 'customer', { path: '/customers' }, { required: true })];
+  const fields = [picker(t('Customer'), 'customer', { path: '/customers' }, { required: true })];
   const chosen = await editObject('A customer’s branding', fields, {}, values => get(address(values.customer)), 'Open');
   if (chosen) location.hash = '#' + path('branding', 'of', chosen.customerId);
   return false;
@@ -92,19 +94,22 @@ class Editor {
     };
     return h('form', { class: 'panel', onsubmit: () => this.#save(), oninput: () => this.#preview() },
       inputs.one('name', { autocomplete: 'organization', placeholder: fallback?.name || 'Conclave' }).draw(own),
-      field('Logo', 'logo', undefined, { type: 'file', accept: 'image/png,image/jpeg,image/gif',
-        says: 'PNG, JPEG or GIF of up to 2 MB, shown on white. A wide logo takes the place of the name.' }),
+      field(t('Logo'), 'logo', undefined, { type: 'file', accept: 'image/png,image/jpeg,image/gif',
+        says: t('PNG, JPEG or GIF of up to 2 MB, shown on white. A wide logo takes the place of the name.') }),
       h('div', { class: 'colour' },
         inputs.one('colour',
-          { pattern: hexColour, title: 'A colour such as #1d4ed8', placeholder: colour, autocomplete: 'off' }).draw(own),
-        h('input', { type: 'color', name: 'swatch', value: colour, 'aria-label': 'Pick the colour', oninput: pick })),
-      h('div', { class: 'actions' }, h('button', { class: 'main' }, 'Save'), own.logo && button('Remove logo', () => this.#removeLogo())));
+          { pattern: hexColour, title: t('A colour such as #1d4ed8'), placeholder: colour, autocomplete: 'off' }).draw(own),
+        h('input', { type: 'color', name: 'swatch', value: colour, 'aria-label': t('Pick the colour'), oninput: pick })),
+      h('div', { class: 'actions' }, h('button', { class: 'main' }, t('Save')),
+        own.logo && button(t('Remove logo'), () => this.#removeLogo())));
   }
 
   /** #file returns the chosen logo, if there is one. */
   #file() {
     const file = this.#input('logo').files?.[0];
-    if (file && file.size > maxUpload) throw new Error(`${file.name} is larger than 2 MB. Scale it down to about 480 pixels wide.`);
+    if (file && file.size > maxUpload) {
+      throw new FieldError('logo', t('{file} is larger than 2 MB. Scale it down to about 480 pixels wide.', { file: file.name }));
+    }
     return file;
   }
 
@@ -113,13 +118,13 @@ class Editor {
     if (file) await post(target + '/logo', file); // first, because it is the likelier to be refused
     await edit(target, { name: this.#input('name').value, colour: this.#input('colour').value });
     await applyBrand();
-    toast('Saved the branding.');
+    toast(t('Saved the branding.'));
   }
 
   async #removeLogo() {
     await remove(address(this.#data.own.customerId) + '/logo');
     await applyBrand();
-    toast('Removed the logo.');
+    toast(t('Removed the logo.'));
   }
 
   async #preview() {
@@ -144,20 +149,22 @@ class Editor {
  */
 async function drawFile(file) {
   const image = await createImageBitmap(file, { resizeHeight: 120, resizeQuality: 'high' }).catch(() => {
-    throw new Error(`${file.name} is not a PNG, JPEG or GIF image.`);
+    throw new Error(t('{file} is not a PNG, JPEG or GIF image.', { file: file.name }));
   });
   const canvas = Object.assign(document.createElement('canvas'), { width: image.width, height: image.height });
   canvas.getContext('bitmaprenderer')?.transferFromImageBitmap(image);
   return canvas;
 }
 
+const sampleLabels = { light: t('Meeting page, light mode'), dark: t('Meeting page, dark mode') };
+
 /**
  * sample is a picture of the meeting page.
  * @param {'light' | 'dark'} scheme
  * @param {HTMLElement[]} brand
  */
-const sample = (scheme, brand) => h('div', { class: `brand-preview ${scheme}`, role: 'img', 'aria-label': `Meeting page, ${scheme} mode` },
+const sample = (scheme, brand) => h('div', { class: `brand-preview ${scheme}`, role: 'img', 'aria-label': sampleLabels[scheme] },
   h('p', { class: 'brand' }, brand),
-  h('strong', null, 'Join the conference'),
+  h('strong', null, t('Join the conference')),
   h('p', { class: 'person' }, h('span', { class: 'face' }, 'A'), 'Ann'),
-  h('span', { class: 'button main' }, 'Join'));
+  h('span', { class: 'button main' }, t('Join')));

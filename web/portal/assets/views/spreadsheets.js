@@ -1,39 +1,46 @@
-// Things as a spreadsheet, and back. The address is #/spreadsheets/rooms.
+// Things as a spreadsheet, and back. The address is #/spreadsheets/rooms, or #/spreadsheets/contacts/CUSTOMER.
 
-import { request } from '../api.js';
+import { path, request } from '../api.js';
 import { h, button, table, word } from '../dom.js';
+import { t } from '../i18n.js';
 import { head, panel, link, save } from '../parts.js';
 import { field, lines as textLines, tick } from '../forms.js';
-import { count } from '../words.js';
 import { toast } from '../dialogs.js';
 
 export const every = 0;
 
 export const load = () => undefined;
 
-// Each kind has its name, and the page that it belongs to.
-const kinds = { rooms: ['rooms', '/rooms'], customers: ['customers', '/customers'], accounts: ['accounts', '/accounts'],
-  numbers: ['access numbers', '/numbers'], 'sip-users': ['SIP users', '/users'] };
+// Each kind has its title, and the page that it belongs to.
+const kinds = { rooms: [t('Rooms in a spreadsheet'), '/rooms'], customers: ['Customers in a spreadsheet', '/customers'],
+  accounts: ['Accounts in a spreadsheet', '/accounts'], numbers: ['Access numbers in a spreadsheet', '/numbers'],
+  'sip-users': ['SIP users in a spreadsheet', '/users'], contacts: [t('Phone book in a spreadsheet'), '/contacts'] };
+
+const outcomes = { new: t('new'), changed: t('changed') };
 
 const most = 200; // lines that are shown
 
-export function draw(_, kind) {
-  const [name, page] = kinds[kind] ?? kinds[kind = 'rooms'];
+export function draw(_, kind, customer = '') {
+  const [title, page] = kinds[kind] ?? kinds[kind = 'rooms'];
   return [
-    head(`${name[0].toUpperCase()}${name.slice(1)} in a spreadsheet`, link(page, 'Back', { class: 'button' })),
-    panel('Export', h('p', null, 'You can edit the file and import it again.'),
-      h('div', { class: 'actions' }, button('Excel', () => fetchSheet(kind, 'xlsx'), { class: 'main' }), button('CSV', () => fetchSheet(kind, 'csv')))),
-    panel('Import', h('p', null, 'You see a preview before anything changes. A line with a new name creates an object, an empty cell changes nothing, and a cell with - clears a value.'),
+    head(title, link(customer ? page + path('of', customer) : page, t('Back'), { class: 'button' })),
+    panel(t('Export'), h('p', null, t('You can edit the file and import it again.')),
+      h('div', { class: 'actions' }, button('Excel', () => fetchSheet(kind, 'xlsx', customer), { class: 'main' }),
+        button('CSV', () => fetchSheet(kind, 'csv', customer)))),
+    panel(t('Import'), h('p', null, t('You see a preview before anything changes.'), ' ',
+      t('A line with a new name creates an object, an empty cell changes nothing, and a cell with - clears a value.')),
       kind === 'sip-users' && userOptions(kind),
+      kind === 'contacts' && [h('input', { type: 'hidden', name: 'customer', value: customer }),
+        h('p', null, t('The first row has the headings: name, company, number and mobile. Exports of Outlook work too.'))],
       columnOptions(kind),
-      h('label', null, 'File (xlsx or CSV)', h('input', { type: 'file', accept: '.xlsx,.csv,.txt,.tsv', onchange: ({ target }) => preview(kind, target) })),
+      h('label', null, t('File (xlsx or CSV)'), h('input', { type: 'file', accept: '.xlsx,.csv,.txt,.tsv', onchange: ({ target }) => preview(kind, target) })),
       h('div', { class: 'player', own: true }),
       h('div', { class: 'passwords', own: true })),
   ];
 }
 
-async function fetchSheet(kind, format) {
-  save(await (await request('GET', `/spreadsheets/${kind}?format=${format}`)).blob(), `${kind}.${format}`);
+async function fetchSheet(kind, format, customer) {
+  save(await (await request('GET', `/spreadsheets/${kind}?${new URLSearchParams({ format, customer })}`)).blob(), `${kind}.${format}`);
   return false;
 }
 
@@ -47,7 +54,7 @@ const previewAgain = kind => async ({ target }) => {
 function userOptions(kind) {
   const onchange = previewAgain(kind);
   return [
-    field('Account', 'account', null, { onchange, says: 'For lines that name none, as in the lists of other phone systems.' }),
+    field(t('Account'), 'account', null, { onchange, says: 'For lines that name none, as in the lists of other phone systems.' }),
     field('Prefix of the user names', 'prefix', null, { onchange, says: 'Such as acme-, for a customer without a SIP domain.' }),
   ];
 }
@@ -55,11 +62,11 @@ function userOptions(kind) {
 /** @param {string} kind */
 function columnOptions(kind) {
   const onchange = previewAgain(kind);
-  return h('details', null, h('summary', null, 'Other headings'),
-    textLines('Columns', 'column', '',
-      { onchange, says: 'One a line: the heading of an export, =, and your heading or the column’s number. Such as name=Employee.' }),
-    textLines('Ignored columns', 'ignoreColumn', '', { onchange, says: 'One heading or number a line.' }),
-    tick('No headings', 'noHeadings', false, { onchange, says: 'The first row has values. Give the columns by number.' }),
+  return h('details', null, h('summary', null, t('Other headings')),
+    textLines(t('Columns'), 'column', '',
+      { onchange, says: t('One a line: the heading of an export, =, and your heading or the column’s number. Such as name=Employee.') }),
+    textLines(t('Ignored columns'), 'ignoreColumn', '', { onchange, says: t('One heading or number a line.') }),
+    tick(t('No headings'), 'noHeadings', false, { onchange, says: t('The first row has values. Give the columns by number.') }),
     kind === 'sip-users' && field('Realm of the password hashes', 'hashRealm', null,
       { onchange, says: 'For lines that name none. Default: their domain, or asterisk in a list from Asterisk.' }));
 }
@@ -102,29 +109,29 @@ async function preview(kind, input) {
   const box = input.closest('section').querySelector('[class=player]'), [file] = input.files;
   if (!file) return;
   const options = optionsIn(input.closest('section'));
-  box.replaceChildren(h('p', { class: 'wait' }, 'Checking …'));
+  box.replaceChildren(h('p', { class: 'wait' }, t('Checking …')));
   try {
     const would = await send(kind, file, [...options, ['dryRun', 'true']]);
     const lines = would.lines.filter(l => l.outcome !== 'same')
       .sort((a, b) => (b.outcome === 'refused') - (a.outcome === 'refused') || a.line - b.line);
     box.replaceChildren(
-      h('p', { role: 'status' }, `${would.new} new, ${would.changed} changed, ${would.same} as before, ${would.refused} refused.`),
-      would.ignored.length > 0 && h('p', { class: 'warn' }, `Not read: ${would.ignored.join(', ')}.`) || '',
-      ...(would.warnings ?? []).map(warning => h('p', { class: 'warn' }, `Warning: ${withLabels(warning)}.`)),
-      table(lines.length > most ? `The first ${most} of ${count(lines.length, 'line')}.` : '', [
-        ['Line', l => l.line],
-        ['Name', l => l.name],
-        ['Result', l => l.outcome === 'refused' ? word('refused', 'bad') : l.outcome],
-        ['What', l => l.why ? withLabels(l.why)
+      h('p', { role: 'status' }, t('{new} new, {changed} changed, {same} as before, {refused} refused.', would)),
+      would.ignored.length > 0 && h('p', { class: 'warn' }, t('Not read: {columns}.', { columns: would.ignored.join(', ') })) || '',
+      ...(would.warnings ?? []).map(warning => h('p', { class: 'warn' }, t('Warning: {warning}.', { warning: withLabels(warning) }))),
+      table(lines.length > most ? t('The first {most} of {count} lines.', { most, count: lines.length }) : '', [
+        [t('Line'), l => l.line],
+        [t('Name'), l => l.name],
+        [t('Result'), l => l.outcome === 'refused' ? word(t('refused'), 'bad') : outcomes[l.outcome]],
+        [t('What'), l => l.why ? withLabels(l.why)
           : (l.fields ?? []).map(f => h('div', null, f.name,
-            f.secret ? '' : [': ', f.old && [h('s', null, f.old), ' '], f.new || 'nothing']))],
-      ], lines.slice(0, most), 'The file contains no changes.'),
-      would.refused > 0 ? h('p', null, 'Correct the refused lines, and choose the file again.') : lines.length > 0 ? button(`Import ${count(lines.length, 'line')}`, async () => {
+            f.secret ? '' : [': ', f.old && [h('s', null, f.old), ' '], f.new || t('nothing')]))],
+      ], lines.slice(0, most), t('The file contains no changes.')),
+      would.refused > 0 ? h('p', null, t('Correct the refused lines, and choose the file again.')) : lines.length > 0 ? button(t('Import {count} lines', { count: lines.length }), async () => {
         const { passwordFile } = await send(kind, file, options);
         if (passwordFile) offerPasswords(input.closest('section').querySelector('.passwords'), file.name, passwordFile);
         box.replaceChildren();
         input.value = '';
-        toast(`Imported ${count(lines.length, 'line')}.`);
+        toast(t('Imported {count} lines.', { count: lines.length }));
         return false;
       }, { class: 'main' }) : '');
   } catch (e) {

@@ -2,6 +2,7 @@
 
 import { edit, get, me, path, put, remove, request } from '../api.js';
 import { button, h, time, word } from '../dom.js';
+import { t } from '../i18n.js';
 import { head, link, panel } from '../parts.js';
 import { field } from '../forms.js';
 import { ask, dialog, toast } from '../dialogs.js';
@@ -46,7 +47,7 @@ const mailboxPath = (user, ...parts) => path('sip-users', user, 'mailbox', ...pa
 
 const isOwn = () => me.role === 'user' || Boolean(me.sipUser); // a SIP user sees only its own mailbox
 
-const listing = new Listing('mailboxes');
+const listing = new Listing(t('Search mailboxes'));
 
 /**
  * @param {string[]} rest a username, or "of" and a customer
@@ -65,20 +66,20 @@ export const draw = data => 'page' in data ? drawList(data) : drawMailbox(data.b
 
 /** @type {import('../listing.js').Column<Mailbox>[]} */
 const columns = [
-  ['Name', box => link(path('voicemail', box.username), displayName(box))],
-  ['Extension', box => box.extension],
-  ['New', box => box.new > 0 ? word(String(box.new), 'good') : '0'],
-  ['Heard', box => String(box.heard)],
-  ['Greeting', box => box.greetingSeconds ? 'Own' : 'Default'],
-  ['PIN', box => box.hasPin ? 'Set' : 'None'],
+  [t('Name'), box => link(path('voicemail', box.username), displayName(box))],
+  [t('Extension'), box => box.extension],
+  [t('New'), box => box.new > 0 ? word(String(box.new), 'good') : '0'],
+  [t('Heard'), box => String(box.heard)],
+  [t('Greeting'), box => box.greetingSeconds ? t('Own') : t('Default')],
+  [t('PIN'), box => box.hasPin ? t('Set|state') : t('None')],
 ];
 
 /** @param {List} list */
 const drawList = ({ page, customer }) => [
-  head(titleFor('Voice mail', customer)),
+  head(titleFor(t('Voice mail'), customer)),
   tabs(officeTabs, 'voicemail', customer),
-  listing.draw(page, columns, emptyList('Each SIP user has a mailbox. There are no SIP users yet.',
-    mayChange() && link(pageOf('users', customer) + '/new', 'Add a SIP user', { class: 'button main' }))),
+  listing.draw(page, columns, emptyList(t('Each SIP user has a mailbox. There are no SIP users yet.'),
+    mayChange() && link(pageOf('users', customer) + '/new', t('Add a SIP user'), { class: 'button main' }))),
 ];
 
 /**
@@ -88,25 +89,26 @@ const drawList = ({ page, customer }) => [
  */
 function drawMailbox(box, messages, listeners) {
   const user = box.username;
-  const greeting = box.greetingSeconds ? `The user’s own, ${span(box.greetingSeconds)}` : 'The default';
-  const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user and its listeners open it.';
+  const greeting = box.greetingSeconds ? t('The user’s own, {length}', { length: span(box.greetingSeconds) }) : t('The default');
+  const pin = box.hasPin ? t('Set. With it, the mailbox opens from any phone.') : t('None. Only the user and its listeners open it.');
   return [
-    !isOwn() && backTo('/voicemail', 'Voice mail'),
-    head(`Mailbox of ${displayName(box)}`),
-    panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
+    !isOwn() && backTo('/voicemail', t('Voice mail')),
+    head(t('Mailbox of {name}', { name: displayName(box) })),
+    panel(t('Messages'), messages.length === 0 ? h('p', { class: 'empty' }, t('There are no messages.'))
       : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),
-    panel('Settings', h('ul', { class: 'rows' },
-      row('greeting', 'Greeting', greeting, [
-        Boolean(box.greetingSeconds) && playButton(mailboxPath(user, 'greeting'), 'Hear greeting'),
-        mayChange() && button('Upload greeting', () => uploadGreeting(user)),
+    panel(t('Settings'), h('ul', { class: 'rows' },
+      row('greeting', t('Greeting'), greeting, [
+        Boolean(box.greetingSeconds) && playButton(mailboxPath(user, 'greeting'), t('Hear greeting')),
+        mayChange() && button(t('Upload greeting'), () => uploadGreeting(user)),
         mayChange() && Boolean(box.greetingSeconds)
-          && removeButton('Remove greeting', mailboxPath(user, 'greeting'), 'Callers hear the default.'),
+          && removeButton(t('Remove greeting'), t('Remove greeting?'), mailboxPath(user, 'greeting'), t('Callers hear the default.')),
       ]),
-      listeners && row('listeners', 'Listeners', listeners.join(', ') || 'None. The mailbox is not shared.',
-        mayChange() && button('Share', () => share(user, listeners))),
-      row('pin', 'PIN', pin, mayChange() && [
-        button('Set PIN', () => setPIN(user)),
-        box.hasPin && removeButton('Remove PIN', mailboxPath(user, 'pin'), 'The user’s own phones then need none.'),
+      listeners && row('listeners', t('Listeners'), listeners.join(', ') || t('None. The mailbox is not shared.'),
+        mayChange() && button(t('Share'), () => share(user, listeners))),
+      row('pin', t('PIN'), pin, mayChange() && [
+        button(t('Set PIN'), () => setPIN(user)),
+        box.hasPin
+          && removeButton(t('Remove PIN'), t('Remove PIN?'), mailboxPath(user, 'pin'), t('The user’s own phones then need none.')),
       ]))),
   ];
 }
@@ -129,15 +131,15 @@ const row = (key, title, detail, actions) => h('li', { key, class: 'recording' }
  */
 function drawMessage(user, message) {
   const at = mailboxPath(user, 'messages', message.id);
-  const number = message.fromExtension ?? (message.from ? telephone(message.from) : 'Unknown number');
+  const number = message.fromExtension ?? (message.from ? telephone(message.from) : t('Unknown number'));
   const name = message.fromName ?? (message.fromExtension && message.from);
-  const detail = [!message.heard && [word('New', 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt),
+  const detail = [!message.heard && [word(t('New'), 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt),
     message.text && [h('br', null), h('q', { dir: 'auto' }, message.text)]];
   const mark = (/** @type {boolean} */ heard) => edit(at, { heard });
   return row(message.id, name ? `${name} (${number})` : number, detail, mayChange() && [
-    playButton(at + '/audio', 'Play', () => mark(true)),
-    button(message.heard ? 'Mark as new' : 'Mark as heard', () => mark(!message.heard)),
-    removeButton('Delete', at, 'The message cannot be restored.'),
+    playButton(at + '/audio', t('Play'), () => mark(true)),
+    button(message.heard ? t('Mark as new') : t('Mark as heard'), () => mark(!message.heard)),
+    removeButton(t('Delete'), t('Delete?'), at, t('The message cannot be restored.')),
   ]);
 }
 
@@ -158,11 +160,12 @@ const playButton = (at, label, ended) => button(label, async (/** @type {{target
 
 /**
  * @param {string} label
+ * @param {string} question
  * @param {string} at
  * @param {string} consequence
  */
-const removeButton = (label, at, consequence) => button(label, async () => {
-  if (!await ask(`${label}?`, consequence, label, true)) return false;
+const removeButton = (label, question, at, consequence) => button(label, async () => {
+  if (!await ask(question, consequence, label, true)) return false;
   await remove(at);
   return true;
 });
@@ -172,28 +175,31 @@ const removeButton = (label, at, consequence) => button(label, async () => {
  * @param {string[]} listeners
  */
 async function share(user, listeners) {
-  const says = 'User names or extensions, separated by commas. Their phones may have a lamp for the mailbox, and open it.';
+  const says = t('User names or extensions, separated by commas. Their phones may have a lamp for the mailbox, and open it.');
   const save = (/** @type {FormData} */ form) =>
     put(mailboxPath(user, 'listeners'), { listeners: String(form.get('listeners')).split(/[\s,]+/).filter(Boolean) });
-  const input = field('Listeners', 'listeners', listeners.join(', '), { says });
-  if (await dialog(`Share the mailbox of ${localName(user)}`, input, 'Save', false, save)) toast('Saved.');
+  const input = field(t('Listeners'), 'listeners', listeners.join(', '), { says });
+  if (await dialog(t('Share the mailbox of {name}', { name: localName(user) }), input, t('Save'), false, save)) toast(t('Saved.'));
 }
 
 /** @param {string} user */
 async function setPIN(user) {
-  const attributes = { type: 'password', inputmode: 'numeric', autocomplete: 'off', required: true, says: '4 to 10 digits.' };
+  const attributes = { type: 'password', inputmode: 'numeric', autocomplete: 'off', required: true, says: t('4 to 10 digits.') };
   const save = (/** @type {FormData} */ form) => put(mailboxPath(user, 'pin'), { pin: form.get('pin') });
-  if (await dialog(`PIN of ${localName(user)}`, field('New PIN', 'pin', '', attributes), 'Save', false, save)) toast('Saved.');
+  const title = t('PIN of {name}', { name: localName(user) });
+  if (await dialog(title, field(t('New PIN'), 'pin', '', attributes), t('Save'), false, save)) toast(t('Saved.'));
 }
 
 /** @param {string} user */
 async function uploadGreeting(user) {
-  const attributes = { type: 'file', required: true, accept: 'audio/*,.au,.ulaw,.alaw', says: 'WAV, MP3, .au or G.711, up to a minute.' };
+  const attributes = { type: 'file', required: true, accept: 'audio/*,.au,.ulaw,.alaw',
+    says: t('WAV, MP3, .au or G.711, up to a minute.') };
   const upload = (/** @type {FormData} */ form) => {
     const file = /** @type {File} */ (form.get('file'));
     return request('POST', mailboxPath(user, 'greeting') + '?' + new URLSearchParams({ file: file.name }), file);
   };
-  if (await dialog(`Greeting of ${localName(user)}`, field('File', 'file', null, attributes), 'Upload', false, upload)) {
-    toast('Uploaded.');
+  const title = t('Greeting of {name}', { name: localName(user) });
+  if (await dialog(title, field(t('File'), 'file', null, attributes), t('Upload'), false, upload)) {
+    toast(t('Uploaded.'));
   }
 }

@@ -1,6 +1,7 @@
 // An editor for an application's script, with line numbers. The node checks the script when the typing pauses.
 
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
 
 /** @typedef {{line?: number, message: string}} Problem */
 /** @typedef {{errors: Problem[], warnings: Problem[]}} Report */
@@ -15,7 +16,7 @@ export const noProblems = { errors: [], warnings: [] };
  * notChecked is the report if the node could not check a script, which must stay editable then.
  * @type {(error: Error) => Report}
  */
-export const notChecked = error => ({ errors: [], warnings: [{ message: `not checked: ${error.message}` }] });
+export const notChecked = error => ({ errors: [], warnings: [{ message: t('not checked: {reason}', { reason: error.message }) }] });
 
 export class ScriptEditor {
   #check;
@@ -26,7 +27,7 @@ export class ScriptEditor {
   /** @type {HTMLTextAreaElement} */
   #input = h('textarea', {
     name: 'script', wrap: 'off', spellcheck: 'false', autocapitalize: 'none', autocomplete: 'off',
-    'aria-label': 'Script', 'aria-describedby': 'script-problems', oninput: () => this.changed(),
+    'aria-label': t('Script'), 'aria-describedby': 'script-problems', oninput: () => this.changed(),
   });
   /** @type {HTMLElement} */
   #gutter = h('div', { class: 'gutter', 'aria-hidden': 'true' });
@@ -92,9 +93,9 @@ export class ScriptEditor {
   #drawProblems() {
     const item = (/** @type {string} */ severity, /** @type {string} */ className) => (/** @type {Problem} */ { line, message }) =>
       h('li', null, h('span', { class: className }, severity),
-        line ? button(`Line ${line}`, () => this.#goTo(line), { class: 'plain' }) : '', h('span', null, message));
-    const items = [...this.#report.errors.map(item('Error', 'bad')), ...this.#report.warnings.map(item('Warning', 'warn'))];
-    this.#problems.replaceChildren(items.length > 0 ? h('ul', null, items) : this.text && h('p', { class: 'good' }, 'No errors.'));
+        line ? button(t('Line {line}', { line }), () => this.#goTo(line), { class: 'plain' }) : '', h('span', null, message));
+    const items = [...this.#report.errors.map(item(t('Error'), 'bad')), ...this.#report.warnings.map(item(t('Warning'), 'warn'))];
+    this.#problems.replaceChildren(items.length > 0 ? h('ul', null, items) : this.text && h('p', { class: 'good' }, t('No errors.')));
   }
 
   /** @param {number} line */
