@@ -21,6 +21,7 @@ type filter struct {
 	user, group string
 	name        store.Search
 	numbers     []string
+	contacts    []string // the numbers of those whose names match
 }
 
 // search sets a name, an extension or a part of a number, as it was typed.
@@ -68,8 +69,8 @@ func (f filter) hints(names directory) (texts, keys []string) {
 			keys = append(keys, key)
 		}
 	}
-	if len(keys) > maxHints {
+	if len(keys)+len(f.contacts) > maxHints {
 		return nil, nil
 	}
-	return f.numbers, keys
+	return slices.Concat(f.numbers, f.contacts), keys
 }

@@ -106,7 +106,8 @@ func (h resource) filtered(ctx context.Context, scope store.Scope, f Filters, p 
 		}
 		r.filter.group = string(groups[0].ID)
 	}
-	return r, nil
+	r.phoneBook, r.country = h.replica, h.country
+	return r, r.hintContacts(ctx)
 }
 
 func (h resource) list(ctx context.Context, scope store.Scope, in *struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -28,6 +29,9 @@ type reader struct {
 	period rest.Window
 	names  directory
 	filter filter
+	// phoneBook is nil for a report, which has no names.
+	phoneBook store.PhoneBooks
+	country   telephone.Country
 	// employee is set for a reader who does not manage the customer.
 	employee bool
 	// self is that reader's own user, if it acts as one.
@@ -69,11 +73,12 @@ func (r *reader) read(ctx context.Context, page store.Page) (entries []entry, ne
 		if r.employee {
 			e.hideFrom(r.self)
 		}
-		if r.filter.matches(e.LoggedCall, r.names) {
-			entries = append(entries, e)
-		}
+		entries = append(entries, e)
 	}
-	return entries, next, err
+	if err == nil {
+		err = r.nameContacts(ctx, entries)
+	}
+	return slices.DeleteFunc(entries, func(e entry) bool { return !r.filter.matches(e.LoggedCall, r.names) }), next, err
 }
 
 // hideFrom removes what a user's phone was not shown: a withheld caller, and the numbers to which colleagues forward their calls.

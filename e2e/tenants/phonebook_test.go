@@ -2,6 +2,7 @@ package tenants
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +19,7 @@ func TestBlockedCallersAndContacts(t *testing.T) {
 	t.Parallel()
 	run(t, map[string]func(*world){
 		"each kind of number": blockAtEachNumber, "another customer": blockAnotherCustomer, "withheld": blockWithheld, "names": nameContacts,
+		"erasure": eraseContact,
 	}, "--country", "DE")
 }
 
@@ -38,6 +40,9 @@ func blockAtEachNumber(w *world) {
 	})
 	if _, story := w.ask(f.token, "GET /calls/"+calls[0].ID, ""); !strings.Contains(story, "blocked callers (entry "+pest.name) {
 		w.Errorf("the verdict lacks the reason: %s", story)
+	}
+	if logged := list[v1.LoggedCall](w, f.token, "/call-log?outcome=blocked"); len(logged) != len(numbers) {
+		w.Errorf("the call log has %+v", logged)
 	}
 	if records := f.records(); len(records) > 0 {
 		w.Errorf("blocked calls have the usage records %+v", records)
@@ -83,6 +88,18 @@ func blockWithheld(w *world) {
 	c.finish(c.secret())
 }
 
+func eraseContact(w *world) {
+	f := w.firm()
+	dora := w.send(f.token, "POST /contacts", `{"name":"Dora","company":"Diaz","number":"040 5551234"}`)
+	w.send(f.token, "POST /contacts", `{"name":"Emil","number":"040 5551235"}`)
+	w.send(f.token, "DELETE /contacts/"+dora.ID, "")
+	w.send(f.token, "POST /erasures", `{"number":"+49 40 5551234"}`)
+	w.await("the audit trail has only the other contact", func() bool {
+		_, trail := w.ask(f.token, "GET /audit", "")
+		return strings.Contains(trail, "Emil") && !regexp.MustCompile("Dora|Diaz|5551234").MatchString(trail)
+	})
+}
+
 func nameContacts(w *world) {
 	f, other, dora, mobile := w.firm(), w.firm(), w.outsider(), w.outsider()
 	bob, cat, eve := f.user(), f.user(), other.user()
@@ -107,4 +124,7 @@ func nameContacts(w *world) {
 		f.forward(bob, to)
 		shows(false, reach(callee))
 	}
+	w.await("the log finds all but the withheld call by name", func() bool {
+		return len(list[v1.LoggedCall](w, f.token, "/call-log?search=dora")) == 5
+	})
 }

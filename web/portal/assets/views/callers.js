@@ -7,8 +7,8 @@ import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
 import { editObject, text } from '../editor.js';
 import { t } from '../i18n.js';
+import { icon } from '../icons.js';
 import { head } from '../parts.js';
-import { telephone } from '../words.js';
 import { chooseCustomer, emptyList } from './office/frame.js';
 
 /** @typedef {{id?: string, customerId?: string, name?: string, company?: string, number?: string, mobile?: string}} Contact */
@@ -55,14 +55,17 @@ export async function editBlocked({ id, customerId, number = '', note }) {
   if (saved) toast(t('These calls are now blocked.'));
 }
 
+/** @type {(picture: string, label: string, action: () => unknown) => unknown} */
+const rowButton = (picture, label, action) =>
+  button([icon(picture), h('span', null, label)], action, { class: 'plain', title: label, 'aria-label': label, key: picture });
+
 /**
- * callerActions returns a manager's buttons for an outside party. A withheld number has none, lest one click block all of them.
- * @param {{number?: string, customerId?: string, known?: boolean, blockable?: boolean}} party known: it is in the phone book
+ * callerActions returns a manager's buttons for a call's outside party. A withheld number has none, since all of them would be blocked.
+ * @param {import('./calllog/rows.js').Call} call
  */
-export function callerActions({ number: shown = '', customerId, known = false, blockable = true }) {
-  const number = telephone(shown);
-  return manages() && /^\+?\d{7,}$/.test(number) && [
-    !known && button(t('Add to phone book'), () => editContact({ number, customerId })),
-    blockable && button(t('Block this caller'), () => editBlocked({ number, customerId })),
-  ];
+export function callerActions({ direction, outcome, from, to }) {
+  const incoming = direction === 'incoming', { kind, name, number = '' } = incoming ? from : to;
+  return kind !== 'number' || outcome === 'blocked' || !/^\+?\d{7,}$/.test(number) ? '' : h('div', { class: 'caller-actions' },
+    !name && rowButton('book', t('Add to phone book'), () => editContact({ number })),
+    incoming && rowButton('barred', t('Block this caller'), () => editBlocked({ number })));
 }

@@ -5,6 +5,7 @@ import { h, table, time, word } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { icon } from '../../icons.js';
 import { link } from '../../parts.js';
+import { callerActions } from '../callers.js';
 import { loadCallRecordings, playButton } from '../callrecordings.js';
 import { stopwatch } from '../groups/status.js';
 
@@ -119,7 +120,9 @@ export function companyTable(calls, empty) {
     [t('From|caller'), call => firstCell(call.direction, call.from)],
     [t('To|callee'), call => cell(partyName(call.to), route(call) || call.to.name && (call.dialled ?? call.to.number))],
   ];
-  return table('', [...parties, ...commonColumns(calls)], calls, empty);
+  /** @type {Column[]} */
+  const actions = me.role === 'customer' ? [['', callerActions]] : [];
+  return table('', [...parties, ...commonColumns(calls), ...actions], calls, empty);
 }
 
 /**
