@@ -36,6 +36,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 		Clock: n.clock, Logger: n.logger.Named("prejoin")})
 	meeting.ChatFiles{Files: n.calls.ChatFiles, Connections: n.web.Connections, Logger: n.logger.Named("chat")}.AddTo(ctx, mux)
 	mux.Handle("GET "+softphone.Prefix, softphone.Handler(n.config.Failover.StandbySockets()...))
+	mux.Handle(softphone.ManifestPattern, softphone.Manifest{Brands: local})
 	mux.Handle(softphone.VisitorTURNPattern, softphone.VisitorTURN(n.calls.Browsers.VisitorTURN))
 	mux.Handle("GET /{$}", http.RedirectHandler(portal.Prefix, http.StatusSeeOther))
 	if n.web.Monitoring == "" {

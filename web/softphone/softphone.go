@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	//go:embed assets/*.html assets/*.js
+	//go:embed assets/*.html assets/*.js assets/*.png assets/lang
 	files embed.FS
 	//go:embed assets/phone.css
 	style []byte

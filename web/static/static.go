@@ -18,7 +18,7 @@ import (
 // policy allows a page only this site's files, the same node's API, and media from it (Content Security Policy Level 3). The inline style
 // is allowed by its hash.
 const policy = "default-src 'none'; script-src 'self'; style-src 'sha256-%s'; img-src 'self'; media-src 'self' blob:; " +
-	"connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	"connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 const (
 	firstPage = "index.html"

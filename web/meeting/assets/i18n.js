@@ -3,7 +3,7 @@
 import de from './lang/de.js';
 import en from './lang/en.js';
 import es from './lang/es.js';
-import { chooseLanguage, locale, translator } from './language.js';
+import { locale, translator } from './language.js';
 
 export { language, languages } from './language.js';
 
@@ -13,7 +13,7 @@ const texts = translator({ en, de, es });
 
 /** @type {(key: Key, values?: Record<string, string | number>) => string} */
 export const t = texts.t;
-export const { lookUp, translatePage } = texts;
+export const { lookUp, translatePage, setLanguage } = texts;
 
 /**
  * formatTime uses the browser's time zone.
@@ -21,10 +21,3 @@ export const { lookUp, translatePage } = texts;
  * @param {Intl.DateTimeFormatOptions} options
  */
 export const formatTime = (time, options) => new Date(time).toLocaleString(locale(), options);
-
-/** @param {string} code */
-export function setLanguage(code) {
-  chooseLanguage(code);
-  translatePage();
-  dispatchEvent(new Event('languagechange'));
-}

@@ -55,5 +55,15 @@ export function translator(catalogues) {
     for (const e of document.querySelectorAll('[data-label]')) e.ariaLabel = pattern(e.getAttribute('data-label') ?? '');
   }
 
-  return { t, lookUp, pattern, translatePage };
+  /**
+   * setLanguage changes the language without a reload, which would end a call. Scripts redraw their texts at the event languagechange.
+   * @param {string} code
+   */
+  function setLanguage(code) {
+    chooseLanguage(code);
+    translatePage();
+    dispatchEvent(new Event('languagechange'));
+  }
+
+  return { t, lookUp, pattern, translatePage, setLanguage };
 }

@@ -1,44 +1,45 @@
 import { uriOf } from './address.js';
 import { devices, microphoneProblem, openMicrophone } from './headset.js';
+import { fromNode, t } from './i18n.js';
 import { JsSIP, causeOf, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
 import { playChime, silence } from './sound.js';
 import { iceServers } from './turn.js';
-import { unreachable } from './words.js';
 
 /** @import { Connection } from './connection.js' */
+/** @import { Destination } from './destination.js' */
+/** @import { Key } from './i18n.js' */
 
 const audioTimeout = 15000; // ms from the answer to a media path
 const recoveryTimeout = 45000; // a takeover tries for 40 s
 const searchInterval = 500;
 const holdRetry = 200;
+const recorderType = 'application/conclave-recording+json';
 
-/** @type {Record<number, string>} */
+/** @type {Record<number, Key>} */
 const refusals = {
-  401: 'Your sign-in was not accepted.',
-  402: 'The account has no funds left.',
-  403: 'That call is not allowed, or the account is blocked or at a limit. In an emergency, use another phone.',
-  404: 'There is no such name or number.',
-  408: 'Nobody answers.',
-  480: 'Nobody answers, or the phone is not connected.',
-  484: 'The number is incomplete.',
-  486: 'The line is busy.',
-  487: 'Nobody answers.',
-  488: 'The other side supports none of this browser’s audio formats.',
-  503: 'The phone service cannot make the call now. Try again in a moment.',
-  600: 'The line is busy.',
-  603: 'The call was declined.',
+  401: 'refusal.sign-in',
+  402: 'refusal.funds',
+  403: 'refusal.forbidden',
+  404: 'refusal.unknown',
+  408: 'refusal.no-answer',
+  480: 'refusal.unavailable',
+  484: 'refusal.incomplete',
+  486: 'refusal.busy',
+  487: 'refusal.no-answer',
+  488: 'refusal.codecs',
+  503: 'refusal.later',
+  600: 'refusal.busy',
+  603: 'refusal.declined',
 };
 
-/** @type {Record<string, string>} by the text in the Reason of a BYE */
-const endings = { 'no-funds': refusals[402], 'error': 'The phone service has failed.', 'outage': 'The phone service has failed.',
-  'media-timeout': 'The connection was lost.', 'peer-lost': 'The connection to the other party was lost.',
-  'blocked': 'The account was blocked.', 'time-limit': 'The call has reached its time limit.',
-  'no-media-path': 'Your network blocks the audio.' };
-
-const noEmergencyAudio = 'The emergency service cannot hear you. Keep this call open, and also call from another phone.';
+/** @type {Record<string, Key>} by the text in the Reason of a BYE */
+const endings = { 'no-funds': refusals[402], 'error': 'ending.failure', 'outage': 'ending.failure',
+  'media-timeout': 'ending.lost', 'peer-lost': 'ending.peer-lost',
+  'blocked': 'ending.blocked', 'time-limit': 'ending.time-limit',
+  'no-media-path': 'ending.no-audio' };
 
 /** @param {number} status */
-const explain = status => refusals[status] ?? `The call has failed (SIP ${status}).`;
+const explain = status => t(refusals[status] ?? 'refusal.status', { status });
 
 /** @param {any} header a JsSIP.NameAddrHeader */
 const partyOf = ({ display_name: name, uri }) => ({ name: name?.replace(/\\(.)/g, '$1') ?? '', address: uri.user ?? '' });
@@ -47,6 +48,7 @@ const partyOf = ({ display_name: name, uri }) => ({ name: name?.replace(/\\(.)/g
 export class Call extends EventTarget {
   /** @type {'ringing' | 'calling' | 'alerting' | 'refused' | 'connecting' | 'active' | 'ended'} refused: the node still announces why */
   state = 'calling';
+  id = /** @type {string} */ (JsSIP.Utils.newUUID());
   /** The other party. */
   peer = { name: '', address: '' };
   /** @type {MediaStream | undefined} what it sends */
@@ -56,6 +58,8 @@ export class Call extends EventTarget {
   /** @type {import('./turn.js').Grant} */
   grant;
   transferring = false;
+  /** As the node has last reported it. */
+  recorder = { recording: false, canStart: false, canStop: false };
   /** As the user wants it. The node may not know yet. */
   held = false;
   /** An emergency call or its callback. The page never gives it up, because the service can still act on it. */
@@ -69,6 +73,9 @@ export class Call extends EventTarget {
   #session;
   /** @type {{ source: MediaStreamTrack, copy: MediaStreamTrack } | undefined} a copy, because JsSIP disables it during a hold */
   #sent;
+  /** @type {{ address: string, name: string, detail: string } | undefined} */
+  #label;
+  #unheard = ''; // the problem of an emergency call without audio, in the language in which it was shown
   #offersHold = false;
   #holdTimer = 0;
   #connection;
@@ -88,13 +95,26 @@ export class Call extends EventTarget {
     devices.addEventListener('change', this.#followMicrophone);
   }
 
-  get name() { return this.peer.name || this.peer.address || 'Unknown caller'; }
+  get name() {
+    const { name, address } = this.peer;
+    return name !== address && name || this.#peerLabel?.name || address || t('call.unknown');
+  }
+
+  /** The party's extension or number, unless the name is just that. */
+  get detail() {
+    const detail = this.#peerLabel?.detail ?? this.peer.address;
+    return detail === this.name ? '' : detail;
+  }
+
+  get #peerLabel() { return this.#label?.address === this.peer.address ? this.#label : undefined; }
   get incoming() { return this.#session?.direction === 'incoming'; }
   get settled() { return this.state === 'active' && !this.transferring; }
 
-  /** @param {string} name is shown unless the party has one by now */
-  suggestName(name) {
-    if (!this.peer.name && !this.since) this.#update({ peer: { ...this.peer, name } });
+  /** @param {{ address: string, name: string, detail: string }} label is the directory's, and counts while the party has that address */
+  setLabel(label) {
+    if (label.address !== this.peer.address) return;
+    this.#label = label;
+    this.#update();
   }
 
   /**
@@ -119,8 +139,7 @@ export class Call extends EventTarget {
    */
   ring(session, invite) {
     this.emergency = invite.getHeader('Priority') === 'psap-callback';
-    this.peer = partyOf(session.remote_identity);
-    this.state = 'ringing';
+    this.#update({ peer: partyOf(session.remote_identity), state: 'ringing' });
     this.#follow(session);
     // The switchboard answers by a NOTIFY in the early dialog, which JsSIP would refuse.
     const receive = session.receiveRequest.bind(session);
@@ -149,7 +168,7 @@ export class Call extends EventTarget {
   }
 
   /** hangUp also cancels and declines. A 603 would stop the user's other phones too. */
-  hangUp() { this.#end({ problem: '', outcome: 'Call ended.' }, this.state === 'ringing' ? { status_code: 486 } : {}); }
+  hangUp() { this.#end({ problem: '', outcome: t('ending.normal') }, this.state === 'ringing' ? { status_code: 486 } : {}); }
 
   /** @param {boolean} held */
   hold(held) {
@@ -172,16 +191,30 @@ export class Call extends EventTarget {
   /** @param {string} digit */
   press(digit) { sendDigit(this.#session, digit); }
 
-  /** @param {string | Call} target is an address, or for an attended transfer our call with it. The calls go on if it fails. */
+  /**
+   * record does what a desk phone's Record key does. JsSIP's sendInfo would end the call if a node failed at that moment.
+   * @param {boolean} on
+   */
+  record(on) {
+    if (this.state !== 'active') return;
+    const failed = () => this.#update({ problem: t(on ? 'recording.not-started' : 'recording.not-stopped') });
+    if (!this.#connection.isOpen) return failed();
+    this.#update({ problem: '' });
+    this.#session.sendRequest('INFO', { extraHeaders: [`Record: ${on ? 'on' : 'off'}`],
+      eventHandlers: { onErrorResponse: failed, onDialogError: failed, onRequestTimeout: failed, onTransportError: failed } });
+  }
+
+  /** @param {Destination | Call} target is a call for an attended transfer. The calls go on if it fails. */
   transfer(target) {
     if (!this.settled) return;
-    const blind = typeof target === 'string', outcome = `Transferred to ${blind ? target : target.name}.`;
+    const blind = !(target instanceof Call), address = blind ? target.address : target.peer.address || 'anonymous';
+    const outcome = t('transfer.done', { name: target.name || address });
     /** @param {number} status */
     const failed = status => {
       if (!blind) target.#update({ outcome: '' });
-      this.#update({ transferring: false, problem: `The transfer has failed. ${explain(status)}` });
+      this.#update({ transferring: false, problem: `${t('transfer.failed')} ${explain(status)}` });
     };
-    const uri = JsSIP.URI.parse(uriOf(blind ? target : target.peer.address || 'anonymous'));
+    const uri = JsSIP.URI.parse(uriOf(address));
     const transfer = this.#connection.isOpen && this.#session.refer(uri, blind ? {} : { replaces: target.#asReplaced() });
     if (!transfer) return failed(503);
     transfer.on('requestFailed', (/** @type {any} */ e) => failed(e.response?.status_code ?? 503));
@@ -231,6 +264,9 @@ export class Call extends EventTarget {
     this.#connection.settle();
     session.on('reinvite', () => this.#found());
     for (const type of ['reinvite', 'update']) session.on(type, (/** @type {any} */ e) => this.#identify(e.request));
+    session.on('newInfo', (/** @type {any} */ { originator, info }) => {
+      if (originator === 'remote' && info.contentType === recorderType) this.#update({ recorder: JSON.parse(info.body) });
+    });
     session.on('sdp', (/** @type {any} */ e) => { // JsSIP keeps a hold only in its offers
       if (e.originator !== 'local' || !session.isOnHold().local) return;
       e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
@@ -252,14 +288,14 @@ export class Call extends EventTarget {
     });
     session.on('failed', (/** @type {any} */ e) => this.#failed(e));
     session.on('ended', (/** @type {any} */ e) => {
-      const problem = e.cause === JsSIP.C.causes.BYE ? endings[causeOf(e.message) ?? ''] ?? '' : 'The connection was lost.';
-      this.#end({ outcome: this.outcome || 'Call ended.', problem });
+      const ending = e.cause === JsSIP.C.causes.BYE ? endings[causeOf(e.message) ?? ''] : 'ending.lost';
+      this.#end({ outcome: this.outcome || t('ending.normal'), problem: ending ? t(ending) : '' });
     });
   }
 
   /** @param {any} response a provisional one */
   #followEmergency(response) {
-    const problem = warningOf(response);
+    const problem = fromNode(warningOf(response) ?? '');
     this.#update(problem ? { emergency: true, state: 'refused', problem } : { emergency: true });
   }
 
@@ -267,21 +303,21 @@ export class Call extends EventTarget {
   #failed({ originator, message }) {
     if (this.incoming) {
       const elsewhere = originator === 'remote' && /SIP\s*;\s*cause=200/.test(message?.getHeader('Reason') ?? '');
-      return this.#end({ outcome: elsewhere ? 'Answered on another phone.' : `Missed call from ${this.name}.` });
+      return this.#end({ outcome: elsewhere ? t('ending.elsewhere') : t('ending.missed', { name: this.name }) });
     }
-    const warning = warningOf(message);
-    this.#end({ problem: warning?.endsWith('.') ? warning : explain(message?.status_code ?? 503) }); // a sentence is meant for the user
+    const warning = warningOf(message); // a sentence is meant for the user
+    this.#end({ problem: warning?.endsWith('.') ? fromNode(warning) : explain(message?.status_code ?? 503) });
   }
 
   #followMedia() {
     const connected = () => {
       clearTimeout(this.#timer);
-      this.#update({ interrupted: false, ...this.problem === noEmergencyAudio && { problem: '' } });
+      this.#update({ interrupted: false, ...this.problem === this.#unheard && { problem: '' } });
     };
     const interrupted = () => { // another node may be about to take the call over
       if (this.state !== 'active' || this.interrupted) return;
       this.#update({ interrupted: true });
-      this.#awaitMedia(recoveryTimeout, 'The connection was lost.');
+      this.#awaitMedia(recoveryTimeout, 'ending.lost');
       if (this.#connection.isOpen) this.#reconnected();
     };
     followAudio(this.#session, { audio: audio => this.#update({ audio }), connected, interrupted, failed: interrupted });
@@ -289,11 +325,15 @@ export class Call extends EventTarget {
 
   /**
    * @param {number} timeout
-   * @param {string} problem
+   * @param {Key} ending
    */
-  #awaitMedia(timeout, problem) {
+  #awaitMedia(timeout, ending) {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.emergency ? this.#update({ problem: noEmergencyAudio }) : this.#end({ problem }), timeout);
+    this.#timer = setTimeout(() => {
+      if (!this.emergency) return this.#end({ problem: t(ending) });
+      this.#unheard = t('emergency.unheard');
+      this.#update({ problem: this.#unheard });
+    }, timeout);
   }
 
   #reconnected = () => this.#search(performance.now() + recoveryTimeout);
@@ -323,7 +363,7 @@ export class Call extends EventTarget {
 
   /** The transaction of an unanswered call is lost with its WebSocket. */
   #disconnected = () => {
-    if (this.state !== 'active') this.#end({ problem: unreachable });
+    if (this.state !== 'active') this.#end({ problem: t('status.unreachable') });
   };
 
   /** @param {Partial<Call>} changes */

@@ -1,6 +1,7 @@
-import { dialable } from './address.js';
-import { create, element, field, onSubmit, setText } from './dom.js';
+import { element, field, setText } from './dom.js';
 import { connectHeadset, devices, isMuted, microphoneProblem, toggleMute } from './headset.js';
+import { t } from './i18n.js';
+import { createKeys, digits } from './keypad.js';
 import { showProblem } from './problem.js';
 import { play } from './ringer.js';
 import { minutes } from './words.js';
@@ -8,15 +9,12 @@ import { minutes } from './words.js';
 /** @import { Call } from './call.js' */
 /** @import { Calls } from './calls.js' */
 
-const digits = [...'123456789*0#'];
-const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', refused: 'Not connected',
-  connecting: 'Connecting…', active: 'Connected', ended: '' };
-
 /** @param {Call} call */
 function stateOf(call) {
-  if (call.interrupted) return 'Reconnecting…';
-  if (call.transferring) return 'Transferring…';
-  return call.held ? 'On hold' : states[call.state];
+  if (call.interrupted) return t('state.interrupted');
+  if (call.transferring) return t('state.transferring');
+  if (call.held) return t('state.held');
+  return call.state === 'ended' ? '' : t(`state.${call.state}`);
 }
 
 /**
@@ -42,13 +40,14 @@ export class CallView {
   /** @type {Call | undefined} the one that is shown as the current one */
   #call;
   #clock = 0;
-  #title = '';
+  #title;
 
   /**
    * @param {Calls} calls
-   * @param {(address: string) => void} [consult] makes the second call of an attended transfer
+   * @param {() => string} title returns the document's title between calls
    */
-  constructor(calls, consult) {
+  constructor(calls, title) {
+    this.#title = title;
     this.#calls = calls;
     /** @type {Record<string, () => void>} */
     const actions = {
@@ -57,6 +56,7 @@ export class CallView {
       'hang-up': () => this.#call?.hangUp(),
       'mute': toggleMute,
       'hold': () => this.#call?.hold(!this.#call.held),
+      'record': () => this.#call?.record(!this.#call.recorder.canStop),
       'answer-other': () => calls.other?.answer(),
       'decline-other': () => calls.other?.hangUp(),
       'swap': () => calls.swap(),
@@ -65,29 +65,26 @@ export class CallView {
       'show-transfer': () => this.#call?.state === 'active' && this.#expand(element('transfer').hidden ? 'transfer' : ''),
     };
     for (const [id, action] of Object.entries(actions)) element(id).addEventListener('click', action);
-    element('keypad').append(...digits.map(digit =>
-      create('button', { type: 'button', textContent: digit, onclick: () => this.#call?.press(digit) })));
+    element('keypad').append(...createKeys(digit => this.#call?.press(digit)));
     addEventListener('keydown', ({ key, target, repeat, ctrlKey, metaKey }) => {
       if (digits.includes(key) && !repeat && !ctrlKey && !metaKey && !(target instanceof HTMLInputElement)) this.#call?.press(key);
-    });
-    onSubmit('transfer', ({ submitter }) => {
-      const address = dialable(field('transfer-to').value);
-      if (submitter === element('consult')) consult?.(address);
-      else if (address) this.#call?.transfer(address);
     });
     addEventListener('beforeunload', event => (this.#call?.state === 'active' || calls.other) && event.preventDefault());
     calls.addEventListener('change', () => this.#draw());
     devices.addEventListener('change', () => this.#call && this.#draw());
+    addEventListener('languagechange', () => {
+      if (!calls.current) calls.problem = calls.outcome = ''; // they are in the old language
+      this.#draw();
+    });
     connectHeadset(calls);
+    document.title = title();
   }
 
   /** @param {Call | undefined} call */
   #turnTo(call) {
-    if (!this.#call) this.#title = document.title;
     this.#call = call;
     clearInterval(this.#clock);
     if (call) this.#clock = setInterval(() => this.#drawCurrent(call), 1000);
-    else document.title = this.#title;
     field('transfer-to').value = '';
     this.#expand('');
     element('call').hidden = !call;
@@ -107,6 +104,7 @@ export class CallView {
     const { current, other, problem } = this.#calls, ringing = [current, other].find(call => call?.state === 'ringing');
     if (current !== this.#call) this.#turnTo(current);
     if (current) this.#drawCurrent(current);
+    else document.title = this.#title();
     if (!other && element('other').contains(document.activeElement)) element('call').focus();
     const appears = other && element('other').hidden;
     element('other').hidden = !other;
@@ -115,7 +113,7 @@ export class CallView {
     if (appears) element('other').scrollIntoView({ block: 'nearest' });
     element('sound-blocked').hidden = !devices.soundBlocked;
     showProblem(current && current.state !== 'refused' && microphoneProblem() || problem);
-    setText(element('said'), ringing ? `Incoming call from ${ringing.name}` : current ? stateOf(current) : '');
+    setText(element('said'), ringing ? t('call.from', { name: ringing.name }) : current ? stateOf(current) : '');
     play(toneOf(this.#calls));
   }
 
@@ -123,26 +121,30 @@ export class CallView {
   #drawOther(call) {
     const waits = call.state === 'ringing';
     setText(element('other-peer'), call.name);
-    setText(element('other-state'), waits ? 'Incoming call, waiting' : stateOf(call));
+    setText(element('other-state'), waits ? t('state.waiting') : stateOf(call));
     element('other-offer').hidden = !waits;
     element('other-controls').hidden = waits;
-    setText(element('connect'), call.incoming && this.#call?.incoming ? 'Connect the callers' : 'Complete transfer');
+    setText(element('connect'), call.incoming && this.#call?.incoming ? t('transfer.connect') : t('transfer.complete'));
     element('swap').ariaDisabled = element('connect').ariaDisabled = String(!this.#calls.bothSettled);
   }
 
   /** @param {Call} call */
   #drawCurrent(call) {
-    const { state, peer, name } = call;
+    const { state, name, detail } = call;
     if (state !== 'ringing' && element('offer').contains(document.activeElement)) element('call').focus();
     element('offer').hidden = state !== 'ringing';
     element('controls').hidden = state === 'ringing';
     element('hold').ariaDisabled = element('show-transfer').ariaDisabled = String(state !== 'active');
     setText(element('peer'), name);
-    setText(element('address'), peer.address === name ? '' : peer.address);
+    setText(element('address'), detail);
     setText(element('state'), stateOf(call));
     setText(element('duration'), call.since ? minutes((Date.now() - call.since) / 1000) : '');
-    toggle('mute', isMuted(), isMuted() ? 'Unmute' : 'Mute');
-    toggle('hold', call.held, call.held ? 'Resume' : 'Hold');
+    toggle('mute', isMuted(), isMuted() ? t('call.unmute') : t('call.mute'));
+    toggle('hold', call.held, call.held ? t('call.resume') : t('call.hold'));
+    const { recording, canStart, canStop } = call.recorder;
+    element('record').hidden = !canStart && !canStop;
+    toggle('record', canStop, t(canStop ? 'recording.stop' : 'recording.start'));
+    setText(element('recording'), recording ? t('recording.on') : '');
     document.title = `${stateOf(call)}: ${name}`;
   }
 }

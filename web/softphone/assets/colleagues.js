@@ -1,13 +1,13 @@
 import { create, element, field, setText } from './dom.js';
+import { fromNode, lookUp, t } from './i18n.js';
 
-/** @import { Colleague, Directory, Phone } from './phone.js' */
+/** @import { Directory, Entry } from './directory.js' */
+/** @import { Phone } from './phone.js' */
 
 const searchDelay = 250; // ms after the last keystroke
 const reloadInterval = 300000;
 const retryInterval = 5000;
-
-/** @type {Record<string, string>} */
-const labels = { 'available': 'Available', 'offline': 'Offline', 'away': 'Away', 'busy': 'Busy', 'on-the-phone': 'On the phone' };
+const maxContacts = 20; // in a node's response
 
 /**
  * readPresence summarizes a PIDF document (RFC 3863, RFC 4480).
@@ -18,7 +18,7 @@ export function readPresence(text) {
   const open = pidf.querySelector('basic')?.textContent === 'open';
   const status = pidf.querySelector('activities > *')?.localName ?? (open ? 'available' : 'offline');
   const note = pidf.querySelector('note')?.textContent ?? '';
-  return { status, text: [...new Set([labels[status], note])].filter(Boolean).join(' · ') };
+  return { status, note, text: [...new Set([lookUp(`presence.${status}`), fromNode(note)])].filter(Boolean).join(' · ') };
 }
 
 /**
@@ -27,7 +27,7 @@ export function readPresence(text) {
  */
 const span = (className, textContent = '') => create('span', { className, textContent });
 
-/** ColleagueList shows the colleagues that match the search field. It subscribes to the presence of those only. */
+/** ColleagueList shows the colleagues and contacts that match the search field. It subscribes to the presence of those colleagues only. */
 export class ColleagueList {
   #phone;
   #handlers;
@@ -38,12 +38,12 @@ export class ColleagueList {
 
   /**
    * @param {Phone} phone
-   * @param {{ choose: (colleague: Colleague) => void, identify: (self: Colleague) => void }} handlers
+   * @param {{ choose: (entry: Entry) => void, identify: (self: Entry) => void }} handlers
    */
   constructor(phone, handlers) {
     this.#phone = phone;
     this.#handlers = handlers;
-    element('people').replaceChildren();
+    for (const id of ['people', 'contacts']) element(id).replaceChildren();
     field('search').value = '';
     element('search').oninput = () => this.#loadAfter(searchDelay);
   }
@@ -65,19 +65,19 @@ export class ColleagueList {
     const query = ++this.#query;
     this.#timer = setTimeout(async () => {
       if (this.#phone.state !== 'online') return;
-      const search = field('search').value.trim(), directory = await this.#phone.directory(search);
+      const search = field('search').value.trim(), directory = await this.#phone.directory.list(search);
       if (query !== this.#query) return;
       this.#loadAfter(directory ? reloadInterval : retryInterval);
       if (directory) this.#show(directory, search);
-      else setText(element('list-note'), 'The list is not available at the moment. You can still dial.');
+      else for (const id of ['list-note', 'contacts-note']) setText(element(id), t('list.unavailable'));
     }, delay);
   }
 
   /**
-   * @param {Directory} directory
+   * @param {NonNullable<Awaited<ReturnType<Directory['list']>>>} directory
    * @param {string} search
    */
-  #show({ self, colleagues, more }, search) {
+  #show({ self, colleagues, more, contacts, contactCount }, search) {
     this.#handlers.identify(self);
     const old = this.#rows, list = element('people');
     this.#rows = new Map(colleagues.map(colleague => {
@@ -87,27 +87,41 @@ export class ColleagueList {
     for (const [key, row] of old) if (!this.#rows.has(key)) row.unsubscribe();
     const items = [...this.#rows.values()].map(row => row.item);
     if (items.length !== list.children.length || items.some((item, i) => item !== list.children[i])) list.replaceChildren(...items);
-    const none = search ? 'No colleague matches.' : 'You have no colleagues yet.';
-    setText(element('list-note'), more ? `These are the first ${items.length}. Search to find others.` : items.length ? '' : none);
+    const none = search ? t('list.no-colleague') : t('list.no-colleagues');
+    setText(element('list-note'), more ? t('list.more', { count: items.length }) : items.length ? '' : none);
+    this.#showContacts(contacts, contactCount, search);
   }
 
-  /** @param {Colleague} colleague */
-  #row(colleague) {
-    const shown = colleague.name || colleague.user;
-    const face = span('face', [...shown][0].toUpperCase()), name = span('name', shown), notes = span('notes');
+  /** @type {(numbers: Entry[], count: number, search: string) => void} */
+  #showContacts(numbers, count, search) {
+    const items = numbers.map(entry => this.#item(entry)), list = element('contacts');
+    if (items.map(item => item.textContent).join('') !== list.textContent) list.replaceChildren(...items); // keeps the focus
+    const none = t(search ? 'list.no-contact' : 'list.no-contacts');
+    setText(element('contacts-note'), count >= maxContacts ? t('list.more', { count }) : count ? '' : none);
+  }
+
+  /**
+   * @param {Entry} entry
+   * @param {HTMLElement[]} more
+   */
+  #item(entry, ...more) {
+    const face = span('face', [...entry.name][0]?.toUpperCase()), name = span('name', entry.name);
     face.ariaHidden = 'true';
-    name.append(span('', colleague.extension ?? (colleague.name ? colleague.user : '')));
-    const button = create('button', { type: 'button', onclick: () => this.#handlers.choose(colleague) });
-    button.append(face, span('hidden', 'Call '), name, notes);
-    const item = document.createElement('li');
-    item.dataset.user = colleague.user;
-    item.append(button);
+    name.append(span('', entry.detail));
+    return create('li', {}, create('button', { type: 'button', onclick: () => this.#handlers.choose(entry) },
+      face, span('hidden', `${t('dial.call')} `), name, ...more));
+  }
+
+  /** @param {Entry} colleague */
+  #row(colleague) {
+    const notes = span('notes'), item = this.#item(colleague, notes);
+    item.dataset.user = colleague.address;
     /** @param {{ status: string, text: string }} presence */
     const show = ({ status, text }) => {
       item.dataset.status = status;
       setText(notes, text);
     };
-    const end = this.#phone.client.subscribe('presence', colleague.user, pidf => show(readPresence(pidf)));
+    const end = this.#phone.client.subscribe('presence', colleague.address, pidf => show(readPresence(pidf)));
     return {
       item,
       unsubscribe() {

@@ -2,6 +2,7 @@
 
 import { Devices, drawChoices } from './devices.js';
 import { element, field, setText } from './dom.js';
+import { lookUp, t } from './i18n.js';
 import { playChime } from './sound.js';
 
 /** @import { Calls } from './calls.js' */
@@ -9,17 +10,9 @@ import { playChime } from './sound.js';
 /** @type {MediaDeviceKind[]} */
 const kinds = ['audioinput', 'audiooutput'];
 
-/** @type {Record<string, string>} */
-const problems = {
-  'device.insecure': 'Browsers allow the microphone only on HTTPS pages. Open this page with https.',
-  'microphone.denied': 'This page may not use the microphone. Allow it in your browser’s address bar, and try again.',
-  'microphone.missing': 'No microphone is available. Plug one in, or close the program that uses it, and try again.',
-  'microphone.lost': 'The microphone was disconnected, so nobody hears you. Press Unmute to use another one.',
-};
-
 export const devices = new Devices();
 
-export const microphoneProblem = () => problems[devices.problem ?? ''] ?? '';
+export const microphoneProblem = () => lookUp(devices.problem ?? '') ?? '';
 
 /** openMicrophone also unmutes it, and reports whether it is open. */
 export async function openMicrophone() {
@@ -59,5 +52,7 @@ export function connectHeadset(calls) {
     setText(element('settings-note'), microphoneProblem());
     release();
   });
-  devices.addEventListener('change', () => kinds.forEach(kind => drawChoices(kind, devices.list, 'System default')));
+  const draw = () => kinds.forEach(kind => drawChoices(kind, devices.list, t('device.default')));
+  devices.addEventListener('change', draw);
+  addEventListener('languagechange', draw);
 }

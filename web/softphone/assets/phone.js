@@ -2,21 +2,17 @@ import { domain, localName, uriOf } from './address.js';
 import { Call } from './call.js';
 import { Client } from './client.js';
 import { Connection } from './connection.js';
+import { Directory } from './directory.js';
 import { forgetEmergencies, locationHeaders, offerLocations, showNotice } from './emergency.js';
+import { t } from './i18n.js';
 import { preference } from './preferences.js';
 import { sessionCredentials } from './session.js';
 import { JsSIP, createAgent } from './sip.js';
-import { unreachable } from './words.js';
 
 /** @import { Calls } from './calls.js' */
 /** @import { Credentials, Message } from './client.js' */
+/** @import { Listing } from './directory.js' */
 /** @import { Grant } from './turn.js' */
-
-/**
- * Directory is the document of package colleagues.
- * @typedef {{ user: string, name?: string, extension?: string }} Colleague
- * @typedef {{ self: Colleague, colleagues: Colleague[], more?: boolean, locations?: string[] } & Grant} Directory
- */
 
 // The registration outlasts a late refresh, because browsers run the timers of a hidden page only once a minute.
 const registrationSeconds = 180;
@@ -24,17 +20,15 @@ const refreshInterval = 55000; // ms
 const refusedInterval = 5000;
 const directoryType = 'application/conclave-colleagues+json';
 
-const signedOut = 'You have been signed out. Sign in again to make and take calls.';
-
 /** @param {Message} response */
 const offersMD5 = response => /MD5/i.test(response.headers('WWW-Authenticate').join());
 
 /** @param {Message} response */
 function explain(response) {
-  if (response.status === 403) return 'Phones may not sign in from here. Ask your administrator for a call rule that admits browsers.';
-  if (response.status !== 401) return unreachable;
-  if (!offersMD5(response)) return 'This page needs MD5 in the nodes’ setting “digest”.';
-  return 'The user name or password is wrong. After several wrong attempts you have to wait some minutes.';
+  if (response.status === 403) return t('signin.not-here');
+  if (response.status !== 401) return t('status.unreachable');
+  if (!offersMD5(response)) return t('signin.md5');
+  return t('signin.wrong');
 }
 
 /** Phone is the phone of a SIP user. Its event is change. */
@@ -43,6 +37,7 @@ export class Phone extends EventTarget {
   state = 'connecting';
   /** Why the phone has closed by itself. */
   problem = '';
+  directory = new Directory(search => this.#queryDirectory(search));
   #calls;
   #connection = new Connection();
   #credentials;
@@ -68,7 +63,7 @@ export class Phone extends EventTarget {
     this.#connection.addEventListener('open', () => this.#register());
     this.#connection.addEventListener('close', () => {
       clearTimeout(this.#timer);
-      if (signingIn && !this.#agent) this.close(unreachable);
+      if (signingIn && !this.#agent) this.close(t('status.unreachable'));
       else if (!this.#ended) this.#enter('connecting');
     });
   }
@@ -80,33 +75,42 @@ export class Phone extends EventTarget {
    * @param {string} address
    * @param {string} name
    */
-  async dial(address, name = '') {
-    const call = new Call(this.#connection, this.#grant);
+  dial(address, name = '') {
+    const call = this.#createCall();
     this.#calls.add(call);
     call.dial(this.#agent, address, name, locationHeaders());
     if (this.#credentials.login) this.#renew(); // so that a refused call is explained
-    if (name) return;
-    const colleague = (await this.directory(address))?.colleagues.find(c => c.extension === address || c.user === address);
-    if (colleague) call.suggestName(colleague.name || colleague.user);
   }
 
-  /**
-   * directory returns the colleagues that match a text, or nothing if the node cannot tell.
-   * @param {string} search
-   */
-  async directory(search) {
+  /** #createCall returns a call whose party is looked up in the directory, also after a transfer has changed it. */
+  #createCall() {
+    const call = new Call(this.#connection, this.#grant);
+    let labelled = '';
+    call.addEventListener('change', async () => {
+      const { address } = call.peer, dialled = call.state === 'calling', short = this.directory.shorten(address);
+      if (!address || address === labelled) return;
+      labelled = address;
+      if (short !== address) call.setLabel({ address, name: short, detail: '' });
+      const entry = await this.directory.identify(address, dialled);
+      if (entry) call.setLabel({ ...entry, address });
+    });
+    return call;
+  }
+
+  /** @param {string} search */
+  async #queryDirectory(search) {
     const { user } = this.#credentials;
     const response = await this.client.request('OPTIONS', uriOf(user), this.client.dialog(user),
       [`Accept: ${directoryType}`, `Conclave-Search: ${encodeURIComponent(search)}`]);
     if (response.status !== 200 || response.header('Content-Type') !== directoryType) return undefined;
-    const directory = /** @type {Directory} */ (JSON.parse(response.body));
-    this.#grant = directory;
-    if (!search) offerLocations(directory.locations);
-    return directory;
+    const listing = /** @type {Listing} */ (JSON.parse(response.body));
+    this.#grant = listing;
+    if (!search) offerLocations(listing.locations);
+    return listing;
   }
 
   /** retire closes the phone after its calls, which a session that runs out must not cut. */
-  retire(problem = signedOut) {
+  retire(problem = t('signin.ended')) {
     if (this.#ended) return;
     const calls = this.#calls;
     clearTimeout(this.#timer);
@@ -180,7 +184,7 @@ export class Phone extends EventTarget {
       if (originator !== 'remote') return;
       if (this.#ended) return session.terminate({ status_code: 480 });
       if (!calls.hasRoom || calls.current && preference('call-waiting') === 'off') return session.terminate({ status_code: 486 });
-      const call = new Call(this.#connection, this.#grant);
+      const call = this.#createCall();
       call.ring(session, request);
       calls.add(call);
     });

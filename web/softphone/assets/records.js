@@ -1,21 +1,23 @@
 import { routeToSpeaker } from './devices.js';
 import { create, element, field, onSubmit, setText } from './dom.js';
+import { t } from './i18n.js';
+import { locale } from './language.js';
 import { staysSignedIn } from './phonesignin.js';
 import { openSession, request } from './session.js';
 import { minutes } from './words.js';
 
 /** @import { Credentials } from './client.js' */
+/** @import { Destination } from './destination.js' */
 
 /**
  * @typedef {{ direction: string, party?: string, partyName?: string, startedAt: string, outcome: string, durationSeconds: number }} Past
  * @typedef {{ id: string, from?: string, fromName?: string, receivedAt: string, lengthSeconds: number, heard: boolean, text?: string }} Mail
  */
 
-const tabs = ['colleagues', 'history', 'messages'];
-const unavailable = 'This is not available at the moment. You can still make and take calls.';
+const tabs = ['colleagues', 'contacts', 'history', 'messages'];
 
 /** @param {string} time */
-const when = time => new Date(time).toLocaleString('en', { month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit' });
+const when = time => new Date(time).toLocaleString(locale(), { month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit' });
 
 /**
  * @param {string} label
@@ -32,17 +34,22 @@ export class Records {
   /** @type {ReturnType<typeof openSession>} */
   #opening = Promise.resolve({});
   #choose;
+  #shorten;
   #player = /** @type {HTMLAudioElement} */ (element('player'));
 
-  /** @param {(address: string, name?: string) => void} choose */
-  constructor(choose) {
+  /**
+   * @param {(destination: Destination) => void} choose
+   * @param {(user: string) => string} shorten returns a user name as it is shown
+   */
+  constructor(choose, shorten) {
+    this.#shorten = shorten;
     this.#choose = choose;
     for (const tab of tabs) element(`show-${tab}`).addEventListener('click', () => this.#select(tab));
     onSubmit('unlock', () => {
       this.refresh(field('pin').value);
       field('pin').value = '';
     });
-    this.#player.addEventListener('error', () => setText(element('records-note'), 'The message cannot be played at the moment.'));
+    this.#player.addEventListener('error', () => setText(element('records-note'), t('records.unplayable')));
   }
 
   /** @param {Credentials} credentials of a user who has signed in */
@@ -63,7 +70,7 @@ export class Records {
   /** @param {string} [pin] */
   async refresh(pin) {
     const load = ++this.#load, isHistory = this.#tab === 'history';
-    if (!this.#credentials || this.#tab === 'colleagues') return;
+    if (!this.#credentials || element('records').hidden) return;
     const path = `/sip-users/${encodeURIComponent(this.#credentials.user)}/${isHistory ? 'calls' : 'mailbox/messages'}`;
     const { open, needsPIN, problem } = await this.#open(this.#credentials, pin);
     /** @type {any[] | undefined} */
@@ -71,8 +78,8 @@ export class Records {
     if (load !== this.#load) return;
     element('unlock').hidden = !needsPIN;
     element('entries').replaceChildren(...(items ?? []).map(item => isHistory ? this.#call(item) : this.#message(item, path)));
-    const empty = isHistory ? 'No calls in the last 30 days.' : 'No voice messages.';
-    setText(element('records-note'), problem ?? (needsPIN || items?.length ? '' : items ? empty : unavailable));
+    const empty = isHistory ? t('records.no-calls') : t('records.no-messages');
+    setText(element('records-note'), problem ?? (needsPIN || items?.length ? '' : items ? empty : t('records.unavailable')));
   }
 
   /**
@@ -88,9 +95,11 @@ export class Records {
     this.#tab = chosen;
     for (const tab of tabs) element(`show-${tab}`).ariaPressed = String(tab === chosen);
     element('colleagues').hidden = chosen !== 'colleagues';
-    element('records').hidden = chosen === 'colleagues';
+    element('phone-book').hidden = chosen !== 'contacts';
+    element('records').hidden = chosen === 'colleagues' || chosen === 'contacts';
+    element('search').hidden = !element('records').hidden;
     element('entries').replaceChildren();
-    setText(element('records-note'), 'Loading…');
+    setText(element('records-note'), t('records.loading'));
     this.#closePlayer();
     this.refresh();
   }
@@ -109,17 +118,18 @@ export class Records {
    */
   #row(party = '', name, facts, ...actions) {
     const address = /^[1-9]\d{7,14}$/.test(party) ? `+${party}` : party; // records have international numbers without their plus
-    if (/^[^\s:]+$/.test(address)) actions.unshift(button('Call', () => this.#choose(address, name))); // not a room or a SIP address
+    if (/^[^\s:]+$/.test(address)) actions.unshift(button(t('dial.call'), () => this.#choose({ address, name }))); // no room or URI
+    const shown = this.#shorten(name || address) || t('records.unknown');
     return create('li', {},
-      create('span', { className: 'name' }, name || address || 'Unknown number', create('span', {}, facts.filter(Boolean).join(' · '))),
+      create('span', { className: 'name' }, shown, create('span', {}, facts.filter(Boolean).join(' · '))),
       create('span', { className: 'actions' }, ...actions));
   }
 
   /** @param {Past} call */
   #call({ direction, party, partyName, startedAt, outcome, durationSeconds }) {
-    const kind = direction === 'outgoing' ? 'Outgoing' : outcome === 'unanswered' ? 'Missed' : 'Incoming';
-    const row = this.#row(party, partyName, [kind, when(startedAt), outcome === 'answered' && minutes(durationSeconds)]);
-    row.classList.toggle('missed', kind === 'Missed');
+    const kind = direction === 'outgoing' ? 'outgoing' : outcome === 'unanswered' ? 'missed' : 'incoming';
+    const row = this.#row(party, partyName, [t(`records.${kind}`), when(startedAt), outcome === 'answered' && minutes(durationSeconds)]);
+    row.classList.toggle('missed', kind === 'missed');
     return row;
   }
 
@@ -129,8 +139,8 @@ export class Records {
    */
   #message({ id, from, fromName, receivedAt, lengthSeconds, heard, text }, list) {
     const path = `${list}/${encodeURIComponent(id)}`;
-    const row = this.#row(from, fromName, [!heard && 'New', when(receivedAt), minutes(lengthSeconds)],
-      button('Play', () => this.#play(path, heard)), button('Delete', () => this.#delete(path)));
+    const row = this.#row(from, fromName, [!heard && t('records.new'), when(receivedAt), minutes(lengthSeconds)],
+      button(t('records.play'), () => this.#play(path, heard)), button(t('records.delete'), () => this.#delete(path)));
     if (text) row.append(create('p', { className: 'soft' }, text));
     return row;
   }
@@ -148,7 +158,7 @@ export class Records {
 
   /** @param {string} path */
   #delete(path) {
-    if (!confirm('Delete this voice message?')) return;
+    if (!confirm(t('records.confirm'))) return;
     this.#closePlayer();
     this.#change('DELETE', path);
   }
@@ -157,6 +167,6 @@ export class Records {
   async #change(...change) {
     const { ok } = await request(...change);
     if (ok) this.refresh();
-    else setText(element('records-note'), unavailable);
+    else setText(element('records-note'), t('records.unavailable'));
   }
 }

@@ -1,5 +1,7 @@
 // The browser's session with the API, which the portal shares.
 
+import { t } from './i18n.js';
+
 /** @import { Credentials } from './client.js' */
 
 const timeout = 15000; // ms
@@ -50,11 +52,11 @@ export async function sessionCredentials() {
 export async function openSession({ user, login, ha1 }, options) {
   const owner = await sessionOwner();
   if (owner?.user === user) return { open: true };
-  if (owner?.signedIn) return { problem: 'Another user is signed in to the portal in this browser. Sign out there to see this.' };
+  if (owner?.signedIn) return { problem: t('records.other-user') };
   if (!owner || login) return {};
   const { ok, status, body } = await request('POST', '/session/sip-user', { username: user, passwordHash: ha1, ...options });
   if (ok) return { open: !body.codeNeeded, needsPIN: body.codeNeeded };
-  return { needsPIN: Boolean(options.pin), problem: status === 401 || status === 429 ? `Not accepted: ${body.detail}.` : undefined };
+  return { needsPIN: Boolean(options.pin), problem: { 401: t('records.wrong-pin'), 429: t('records.locked') }[status] };
 }
 
 /**

@@ -1,8 +1,13 @@
-import { dialable, localName, usernameOf } from './address.js';
+import { localName, usernameOf } from './address.js';
 import { Calls } from './calls.js';
 import { CallView } from './callview.js';
 import { ColleagueList, readPresence } from './colleagues.js';
+import { DestinationField } from './destination.js';
 import { element, field, onSubmit, setText } from './dom.js';
+import { t } from './i18n.js';
+import { offerInstallation } from './install.js';
+import { connectDialPad } from './keypad.js';
+import { Notifier } from './notifier.js';
 import { Phone } from './phone.js';
 import { forgetSignIn, onSignOut, signOutPhones, storeSignIn, storedSignIn } from './phonesignin.js';
 import { preference, remember } from './preferences.js';
@@ -12,28 +17,47 @@ import { mayRing, watchRinger } from './ringer.js';
 import { closeSession, sessionCredentials, sessionOwner } from './session.js';
 
 /** @import { Credentials } from './client.js' */
+/** @import { Destination } from './destination.js' */
 
 const historyDelay = 1000; // ms from the end of a call until the node has recorded it
+
+/** selectNumber lets the next key begin a new number. On a touch screen, the focus would open a keyboard over the dial pad. */
+function selectNumber() {
+  const number = field('number');
+  if (!matchMedia('(pointer: coarse)').matches) number.focus();
+  number.setSelectionRange(0, number.value.length);
+}
 
 /** UserPage is the page of a SIP user. */
 export class UserPage {
   /** @type {Phone | undefined} */
   #phone;
   #calls = new Calls();
-  #records = new Records((address, name) => this.#choose(address, name));
+  #records = new Records(destination => this.#choose(destination), user => this.#phone?.directory.shorten(user) ?? user);
+  #number = new DestinationField('number', () => this.#phone?.directory, () => this.#dialTyped());
+  #transferTo = new DestinationField('transfer-to', () => this.#phone?.directory);
+  /** @type {ColleagueList | undefined} */
+  #colleagues;
+  #title = '';
   #signedIn = false;
   #mailbox = ''; // its feature code
+  #newMessages = 0;
   #doNotDisturb = false;
 
   constructor() {
     onSubmit('sign-in', () => this.#phone || this.#signIn({ user: usernameOf(field('user').value), password: field('password').value }));
-    onSubmit('dial', () => this.#dial(dialable(field('number').value)));
-    element('mailbox').addEventListener('click', () => this.#dial(this.#mailbox, 'Voice mail'));
+    onSubmit('dial', () => this.#dialTyped());
+    onSubmit('transfer', ({ submitter }) => this.#transfer(submitter === element('consult')));
+    element('mailbox').addEventListener('click', () => this.#dial({ address: this.#mailbox, name: t('dial.mailbox') }));
     element('sign-out').addEventListener('click', () => this.#phone && this.#signOut(this.#phone));
     onSignOut(user => user === this.#phone?.user && this.#phone.retire());
     field('call-waiting').checked = preference('call-waiting') !== 'off';
     element('call-waiting').addEventListener('change', () => remember('call-waiting', field('call-waiting').checked ? 'on' : 'off'));
-    new CallView(this.#calls, address => this.#dial(address));
+    new CallView(this.#calls, () => t('page.title'));
+    new Notifier(this.#calls);
+    connectDialPad();
+    offerInstallation();
+    addEventListener('languagechange', () => this.#translate());
     this.#calls.addEventListener('change', () => this.#callsChanged());
     addEventListener('pagehide', () => this.#phone?.close());
     addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
@@ -52,7 +76,7 @@ export class UserPage {
     const { credentials, problem } = await sessionCredentials();
     if (this.#phone) return;
     if (credentials) this.#signIn(credentials);
-    else if (problem) showProblem(`Sign in with your SIP password for now: ${problem}.`);
+    else if (problem) showProblem(t('signin.use-password', { problem }));
   }
 
   /** #prefill takes the number of a link, /phone/#call=NUMBER. Only the user dials it. */
@@ -70,15 +94,18 @@ export class UserPage {
     signOutPhones(phone.user);
     await this.#records.stop();
     const closed = await closeSession(phone.user);
-    if (!closed) showProblem('The phone is off, but this browser may still be signed in. Reload later, and sign out again.');
+    if (!closed) showProblem(t('signin.still'));
   }
 
   /** @param {Credentials} credentials */
   #signIn(credentials) {
     const phone = this.#phone = new Phone(credentials, this.#calls), typed = credentials.password !== undefined;
-    const colleagues = new ColleagueList(phone, {
-      choose: ({ user, name }) => this.#choose(user, name),
-      identify: ({ user, name, extension }) => setText(element('title'), [name || user, extension].filter(Boolean).join(' · ')),
+    const colleagues = this.#colleagues = new ColleagueList(phone, {
+      choose: entry => this.#choose(entry),
+      identify: ({ name, extension }) => {
+        this.#title = [name, extension].filter(Boolean).join(' · ');
+        this.#draw();
+      },
     });
     /** @type {(() => void)[]} */
     const subscriptions = [];
@@ -93,7 +120,7 @@ export class UserPage {
       subscriptions.push(
         phone.client.subscribe('message-summary', credentials.user, summary => this.#showMailbox(summary)),
         phone.client.subscribe('presence', credentials.user, pidf => {
-          this.#doNotDisturb = readPresence(pidf).text.includes('Do not disturb');
+          this.#doNotDisturb = readPresence(pidf).note.includes('Do not disturb');
           this.#draw();
         }));
       if (this.#signedIn) return this.#draw();
@@ -101,9 +128,9 @@ export class UserPage {
       this.#records.start(credentials);
       this.#signedIn = true;
       field('password').value = '';
-      setText(element('title'), localName(credentials.user));
+      this.#title = localName(credentials.user);
       this.#draw();
-      element('number').focus();
+      selectNumber();
     });
     field('user').value = credentials.user;
     showProblem('');
@@ -115,36 +142,51 @@ export class UserPage {
     this.#records.stop();
     this.#calls.outcome = '';
     this.#phone = undefined;
-    if (this.#signedIn) field('number').value = '';
+    if (this.#signedIn) this.#number.fill({ address: '' });
     this.#signedIn = false;
     element('mailbox').hidden = true;
-    setText(element('title'), 'Phone');
     showProblem(problem);
     this.#draw();
     field('password').focus();
     field('password').select();
   }
 
-  /**
-   * @param {string} address
-   * @param {string} [name]
-   */
-  #dial(address, name) {
-    if (this.#phone?.state !== 'online') showProblem('The phone is not connected. Try again in a moment.');
-    else if (!address) showProblem('Enter a name, an extension or a number.');
-    else if (!this.#calls.hasRoom) showProblem('End one of your calls first.');
+  #translate() {
+    this.#colleagues?.stop();
+    this.#colleagues?.start();
+    this.#records.refresh();
+    this.#draw();
+  }
+
+  async #dialTyped() {
+    const destination = await this.#number.read();
+    if (destination) this.#dial(destination);
+  }
+
+  /** @param {boolean} attended */
+  async #transfer(attended) {
+    const call = this.#calls.current, destination = await this.#transferTo.read();
+    if (!destination?.address || call !== this.#calls.current) return;
+    if (attended) this.#dial(destination);
+    else call?.transfer(destination);
+  }
+
+  /** @param {Destination} destination */
+  #dial({ address, name }) {
+    if (this.#phone?.state !== 'online') showProblem(t('dial.offline'));
+    else if (!address) showProblem(t('dial.empty'));
+    else if (!this.#calls.hasRoom) showProblem(t('dial.full'));
     else this.#phone.dial(address, name);
   }
 
   /**
-   * #choose calls a colleague. During a call it prepares a transfer instead.
-   * @param {string} user
-   * @param {string} [name]
+   * #choose calls an entry of a list. During a call it prepares a transfer instead.
+   * @param {Destination} destination
    */
-  #choose(user, name) {
-    if (!this.#calls.current) return this.#dial(user, name);
+  #choose(destination) {
+    if (!this.#calls.current) return this.#dial(destination);
     if (element('transfer').hidden) element('show-transfer').click();
-    field('transfer-to').value = user;
+    this.#transferTo.fill(destination);
     element('transfer-to').focus();
   }
 
@@ -152,36 +194,39 @@ export class UserPage {
     this.#draw();
     if (this.#calls.current) return this.#records.pause();
     setTimeout(() => this.#records.refresh(), historyDelay);
-    field('number').focus();
-    field('number').select();
+    selectNumber();
   }
 
   /** @param {string} summary a document of RFC 3842 */
   #showMailbox(summary) {
-    const fresh = Number(/^Voice-Message: (\d+)/m.exec(summary)?.[1] ?? 0);
+    this.#newMessages = Number(/^Voice-Message: (\d+)/m.exec(summary)?.[1] ?? 0);
     this.#mailbox = decodeURIComponent(/^Message-Account: sip:([^@]+)/m.exec(summary)?.[1] ?? '');
     element('mailbox').hidden = !this.#mailbox;
-    element('mailbox').classList.toggle('waiting', fresh > 0);
-    setText(element('mailbox'), fresh ? `Voice mail: ${fresh} new` : 'Voice mail');
+    element('mailbox').classList.toggle('waiting', this.#newMessages > 0);
+    this.#draw();
     this.#records.refresh();
   }
 
   #draw() {
     const signedIn = this.#signedIn;
+    document.body.classList.toggle('signed-in', signedIn);
+    setText(element('title'), signedIn ? this.#title : t('page.title'));
+    setText(element('mailbox'), this.#newMessages ? t('dial.mailbox-new', { count: this.#newMessages }) : t('dial.mailbox'));
+    element('idle').hidden = Boolean(this.#calls.current);
     element('sign-in').hidden = signedIn;
     for (const id of ['account', 'lists', 'settings']) element(id).hidden = !signedIn;
     element('dialler').hidden = !signedIn || !this.#calls.hasRoom;
-    setText(element('dial-now'), this.#calls.current ? 'Second call' : 'Call');
+    setText(element('dial-now'), this.#calls.current ? t('dial.second') : t('dial.call'));
     setText(element('status'), this.#status());
   }
 
   #status() {
     const phone = this.#phone, number = field('number').value;
-    if (!phone) return number ? `Sign in to call ${number}.` : 'Sign in to make and take calls.';
-    if (phone.state === 'closing') return 'You have been signed out. You can finish your call.';
-    if (phone.state !== 'online') return this.#signedIn ? 'The connection is lost. Reconnecting…' : 'Signing in…';
+    if (!phone) return number ? t('status.sign-in-for', { number }) : t('status.sign-in');
+    if (phone.state === 'closing') return t('status.closing');
+    if (phone.state !== 'online') return this.#signedIn ? t('status.lost') : t('status.signing-in');
     if (this.#calls.current) return this.#calls.outcome;
-    const state = this.#doNotDisturb ? 'Do not disturb is on: calls do not ring.' : 'Ready for calls.';
-    return [this.#calls.outcome, state, !mayRing() && 'Click on this page to let it ring.'].filter(Boolean).join(' ');
+    const state = this.#doNotDisturb ? t('status.do-not-disturb') : t('status.ready');
+    return [this.#calls.outcome, state, !mayRing() && t('status.click')].filter(Boolean).join(' ');
   }
 }

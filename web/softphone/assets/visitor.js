@@ -4,6 +4,7 @@ import { Calls } from './calls.js';
 import { CallView } from './callview.js';
 import { Connection } from './connection.js';
 import { element, field, onSubmit, setText } from './dom.js';
+import { inEachLanguage, t } from './i18n.js';
 import { showProblem } from './problem.js';
 import { createAgent } from './sip.js';
 
@@ -36,14 +37,20 @@ export class VisitorPage {
   constructor(token) {
     const { to = '', name = '' } = claimsOf(token);
     if (!to) {
-      showProblem('This link is incomplete. Ask for a new one.');
+      inEachLanguage(() => {
+        setText(element('title'), t('page.title'));
+        showProblem(t('visitor.incomplete'));
+      });
       return;
     }
-    document.title = `Call ${name || to}`;
-    setText(element('title'), document.title);
-    new CallView(this.#calls);
+    const title = () => t('visitor.title', { name: name || to });
+    inEachLanguage(() => {
+      setText(element('title'), title());
+      setText(element('status'), '');
+    });
+    new CallView(this.#calls, title);
     element('visit').hidden = element('settings').hidden = false;
-    element('hold').hidden = element('show-transfer').hidden = element('waiting-choice').hidden = true;
+    element('hold').hidden = element('show-transfer').hidden = element('user-settings').hidden = true;
     onSubmit('visit', () => this.#connect(token, name || to));
     addEventListener('pagehide', () => this.#calls.hangUp());
   }

@@ -1,6 +1,12 @@
 // Waits for a recording's film, and plays it.
 
-import { language, words } from './words.js';
+import de from './lang/de.js';
+import en from './lang/en.js';
+import es from './lang/es.js';
+import { language, locale, translator } from './language.js';
+
+/** @type {(key: keyof typeof en, values?: Record<string, string>) => string} */
+const t = translator({ en, de, es }).t;
 
 /**
  * @typedef {object} Film
@@ -18,7 +24,7 @@ const base = '/api/watch/' + encodeURIComponent(location.hash.slice(1));
 
 const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const video = /** @type {HTMLVideoElement} */ (element('video'));
-const date = (/** @type {string} */ time) => new Date(time).toLocaleString(language, { dateStyle: 'long', timeStyle: 'short' });
+const date = (/** @type {string} */ time) => new Date(time).toLocaleString(locale(), { dateStyle: 'long', timeStyle: 'short' });
 
 /** Where playback was when it failed, in seconds. */
 let position = 0;
@@ -34,31 +40,31 @@ function show({ status = '', problem = '', percent, player = false }) {
 
 /** @param {Film} film */
 function play(film) {
-  const track = Object.assign(document.createElement('track'), { kind: 'captions', label: words.captions, default: true });
+  const track = Object.assign(document.createElement('track'), { kind: 'captions', label: t('captions'), default: true });
   track.src = base + '/captions';
   video.replaceChildren(...film.captions ? [track] : []);
-  Object.assign(element('download'), { href: base + '/file', textContent: words.download });
-  element('until').textContent = `${words.until} ${date(film.until)}`;
+  Object.assign(element('download'), { href: base + '/file', textContent: t('download') });
+  element('until').textContent = t('until', { date: date(film.until) });
   const playable = video.canPlayType('video/mp4; codecs="avc1.640028, mp4a.40.2"');
   if (playable) Object.assign(video, { src: base + '/file', currentTime: position });
-  show({ player: true, status: film.missingSegments ? words.incomplete : '', problem: playable ? '' : words.unplayable });
+  show({ player: true, status: film.missingSegments ? t('incomplete') : '', problem: playable ? '' : t('unplayable') });
 }
 
 async function load() {
   const response = await fetch(base + '/state').catch(() => undefined);
   /** @type {Film | undefined} */
   const film = response?.ok ? await response.json().catch(() => undefined) : undefined;
-  document.title = element('title').textContent = film?.title || words.recording;
+  document.title = element('title').textContent = film?.title || t('recording');
   element('date').textContent = film ? date(film.startedAt) : '';
   if (response?.status === 404) {
-    show({ problem: words.invalid });
+    show({ problem: t('invalid') });
   } else if (!film || film.state === 'failed' || film.state === 'unavailable') {
-    show({ problem: words.unavailable });
+    show({ problem: t('unavailable') });
     setTimeout(load, retryInterval);
   } else if (film.state === 'ready') {
     play(film);
   } else {
-    show({ status: words.preparing, percent: film.percent ?? 0 });
+    show({ status: t('preparing'), percent: film.percent ?? 0 });
     setTimeout(load, pollInterval);
   }
 }
