@@ -4,7 +4,8 @@ import { edit, path, put, remove } from '../api.js';
 import { dialog } from '../dialogs.js';
 import { button } from '../dom.js';
 import { choice, field, tick } from '../forms.js';
-import { count, span } from '../words.js';
+import { t } from '../i18n.js';
+import { span } from '../words.js';
 
 /**
  * @typedef {{id: string, roomId: string, languages?: string[], breakout?: {rooms: number, closesAt?: string}}} Conference
@@ -19,27 +20,30 @@ import { count, span } from '../words.js';
  */
 
 /** @param {number} room */
-const roomName = room => room ? `Room ${room}` : 'Main room';
+const roomName = room => room ? t('Room {number}', { number: room }) : t('Main room');
 
 /** @param {Conference} c */
 export function breakoutState({ breakout }) {
   if (!breakout) return '';
   const left = breakout.closesAt && span(Math.max(0, Date.parse(breakout.closesAt) - Date.now()) / 1000);
-  return count(breakout.rooms, 'breakout room') + (left ? ` for another ${left}` : '');
+  const count = breakout.rooms;
+  return left ? t('{count} breakout rooms for another {time}', { count, time: left }) : t('{count} breakout rooms', { count });
 }
 
 /** @param {Member} m */
 export function placementWords(m) {
-  const language = m.language && `${m.interpreter ? 'interprets into' : 'hears'} ${m.language}`;
-  const room = m.breakoutRoom && `in room ${m.breakoutRoom}`;
-  return [room, m.needsHelp && 'asks for help', m.broadcasting && 'speaks to all rooms', language].filter(Boolean);
+  const { language } = m;
+  const channel = language && (m.interpreter ? t('interprets into {language}', { language }) : t('hears {language}', { language }));
+  const room = m.breakoutRoom && t('in room {number}', { number: m.breakoutRoom });
+  return [room, m.needsHelp && t('asks for help'), m.broadcasting && t('speaks to all rooms'), channel].filter(Boolean);
 }
 
 /** @param {Conference} c */
 export function breakoutButtons(c) {
   return c.roomId && [
-    button('Breakout rooms', () => plan(c), { title: 'Split the conference into groups' }),
-    c.breakout && button('Close breakout rooms', () => remove(path('conferences', c.id, 'breakout')), { title: 'Brings everybody back' }),
+    button(t('Breakout rooms'), () => plan(c), { title: t('Split the conference into groups') }),
+    c.breakout && button(t('Close breakout rooms'), () => remove(path('conferences', c.id, 'breakout')),
+      { title: t('Brings everybody back') }),
   ];
 }
 
@@ -51,10 +55,10 @@ export function breakoutButtons(c) {
 export function placementButtons(c, m, name) {
   const mayBroadcast = c.breakout && m.role === 'moderator' && (m.broadcasting || !m.breakoutRoom);
   return [
-    c.breakout && button('Move', () => move(c, m, name), {}),
-    mayBroadcast && button(m.broadcasting ? 'Stop broadcast' : 'Broadcast',
-      () => edit(path('participants', m.id), { broadcasting: !m.broadcasting }), { title: 'All rooms hear and see this moderator' }),
-    c.languages && button('Language', () => chooseLanguage(c, m, name), {}),
+    c.breakout && button(t('Move'), () => move(c, m, name), {}),
+    mayBroadcast && button(m.broadcasting ? t('Stop broadcast') : t('Broadcast'),
+      () => edit(path('participants', m.id), { broadcasting: !m.broadcasting }), { title: t('All rooms hear and see this moderator') }),
+    c.languages && button(t('Language'), () => chooseLanguage(c, m, name), {}),
   ];
 }
 
@@ -63,12 +67,12 @@ const submitted = async (title, fields, yes, send) => await dialog(title, fields
 
 /** @param {Conference} c */
 function plan(c) {
-  const timer = c.breakout ? 'Empty: no change. 0: no timer.' : 'Empty: no timer.';
-  return submitted('Breakout rooms', [
-    field('Number of rooms', 'rooms', c.breakout?.rooms ?? 2, { type: 'number', min: 1, max: 50, required: true }),
-    field('Close after (minutes)', 'minutes', '', { type: 'number', min: 0, max: 1440, says: timer }),
-    tick('Distribute the main room’s guests evenly', 'distribute', !c.breakout, {}),
-  ], c.breakout ? 'Apply' : 'Open rooms', data => put(path('conferences', c.id, 'breakout'), {
+  const timer = c.breakout ? t('Empty: no change. 0: no timer.') : t('Empty: no timer.');
+  return submitted(t('Breakout rooms'), [
+    field(t('Number of rooms'), 'rooms', c.breakout?.rooms ?? 2, { type: 'number', min: 1, max: 50, required: true }),
+    field(t('Close after (minutes)'), 'minutes', '', { type: 'number', min: 0, max: 1440, says: timer }),
+    tick(t('Distribute the main room’s guests evenly'), 'distribute', !c.breakout, {}),
+  ], c.breakout ? t('Apply') : t('Open rooms'), data => put(path('conferences', c.id, 'breakout'), {
     rooms: Number(data.get('rooms')), distribute: data.has('distribute'),
     seconds: data.get('minutes') ? 60 * Number(data.get('minutes')) : undefined,
   }));
@@ -77,15 +81,15 @@ function plan(c) {
 /** @type {(c: Conference, m: Member, name: string) => Promise<boolean>} */
 function move(c, m, name) {
   const rooms = Array.from({ length: (c.breakout?.rooms ?? 0) + 1 }, (_, room) => [String(room), roomName(room)]);
-  return submitted(`Move ${name}`, [choice('To', 'room', String(m.breakoutRoom ?? 0), rooms, {})], 'Move',
+  return submitted(t('Move {name}', { name }), [choice(t('To|place'), 'room', String(m.breakoutRoom ?? 0), rooms, {})], t('Move'),
     data => edit(path('participants', m.id), { breakoutRoom: Number(data.get('room')) }));
 }
 
 /** @type {(c: Conference, m: Member, name: string) => Promise<boolean>} */
 function chooseLanguage(c, m, name) {
-  return submitted(`Language: ${name}`, [
-    choice('Channel', 'language', m.language ?? '', [['', 'The original'], ...(c.languages ?? []).map(tag => [tag, tag])], {}),
-    tick('Interprets into this channel', 'interpreter', m.interpreter, { says: 'An interpreter starts by unmuting itself.' }),
-  ], 'Save', data => edit(path('participants', m.id),
+  return submitted(t('Language: {name}', { name }), [
+    choice(t('Channel'), 'language', m.language ?? '', [['', t('The original')], ...(c.languages ?? []).map(tag => [tag, tag])], {}),
+    tick(t('Interprets into this channel'), 'interpreter', m.interpreter, { says: t('An interpreter starts by unmuting itself.') }),
+  ], t('Save'), data => edit(path('participants', m.id),
     { language: data.get('language'), interpreter: Boolean(data.get('language')) && data.has('interpreter') }));
 }

@@ -4,6 +4,7 @@ import { all, get, me, path, post } from '../api.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
 import { editObject, integer, list, select, text } from '../editor.js';
+import { t } from '../i18n.js';
 import { query } from '../listing.js';
 import { head, link, panel, toClipboard } from '../parts.js';
 import { between } from '../words.js';
@@ -28,10 +29,11 @@ export async function load() {
 export function draw({ rooms, running }) {
   const start = (/** @type {Room} */ room) => Date.parse(room.schedule?.next[0]?.start ?? '');
   return [
-    head('Meetings', button('Start a meeting', () => join(personalRoom), { class: 'main' }), button('Schedule', schedule)),
-    running.length > 0 && h('section', { key: 'now' }, h('h2', null, 'On now'), h('div', { class: 'cards' }, running.map(live))),
-    roomList('Upcoming', rooms.filter(start).sort((a, b) => start(a) - start(b)), 'You have not scheduled a meeting.'),
-    roomList('Open at any time', rooms.filter(room => !room.schedule), 'Start a meeting to get a room of your own, whose link stays valid.'),
+    head(t('Meetings'), button(t('Start a meeting'), () => join(personalRoom), { class: 'main' }), button(t('Schedule|verb'), schedule)),
+    running.length > 0 && h('section', { key: 'now' }, h('h2', null, t('On now')), h('div', { class: 'cards' }, running.map(live))),
+    roomList(t('Upcoming'), rooms.filter(start).sort((a, b) => start(a) - start(b)), t('You have not scheduled a meeting.')),
+    roomList(t('Open at any time'), rooms.filter(room => !room.schedule),
+      t('Start a meeting to get a room of your own, whose link stays valid.')),
   ];
 }
 
@@ -43,13 +45,13 @@ const roomList = (title, rooms, ifEmpty) =>
 const row = room => h('li', { key: room.id },
   h('span', null, link(path('rooms', room.id), room.name), room.schedule && h('small', null, between(room.schedule.next[0]))),
   h('span', { class: 'actions' },
-    button('Copy link', async () => toClipboard((await loadInvitation(room.id)).link, 'the link'),
-      { 'aria-label': `Copy link to ${room.name}` }),
+    button(t('Copy link'), async () => toClipboard((await loadInvitation(room.id)).link, t('Copied the link.')),
+      { 'aria-label': t('Copy link to {name}', { name: room.name }) }),
     joinButton(room)));
 
 /** @returns {Promise<Room>} the room that is named after the person, which is created at its first use */
 async function personalRoom() {
-  const name = `${[...me.name].slice(0, 50).join('')}’s room`;
+  const name = `${[...me.name].slice(0, 50).join('')}’s room`; // not translated, because the room is found by it
   /** @type {{items: Room[]}} */
   const { items } = await get('/rooms' + query({ name }));
   return items.find(room => !room.schedule) ?? post('/rooms', { name, ...hosted });
@@ -57,19 +59,23 @@ async function personalRoom() {
 
 async function schedule() {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const made = await editObject('Schedule a meeting', [
-    text('Title', 'name', { required: true, maxlength: 255 }),
-    text('Start', 'start', { type: 'datetime-local', required: true, says: zone }),
-    integer('Duration (minutes)', 'minutes', { required: true, min: 10, max: 1440, says: 'The meeting ends after this time.' }),
-    select('Repeat', 'repeat', repeats),
-    list('Invite', 'to', { says: 'E-mail addresses, one per line. You can also invite people later.' }),
+  const made = await editObject(t('Schedule a meeting'), [
+    text(t('Title'), 'name', { required: true, maxlength: 255 }),
+    text(t('Start|time'), 'start', { type: 'datetime-local', required: true, says: zone }),
+    integer(t('Duration (minutes)'), 'minutes', { required: true, min: 10, max: 1440, says: t('The meeting ends after this time.') }),
+    select(t('Repeat'), 'repeat', repeats),
+    list(t('Invite'), 'to', { says: t('E-mail addresses, one per line. You can also invite people later.') }),
   ], { start: tomorrow(), minutes: 60 }, async ({ name, start, minutes, repeat, to }) => ({
     to, room: await post('/rooms', { name, ...hosted, schedule: { start, zone, repeat, lengthSeconds: minutes * 60 } }),
-  }), 'Schedule');
+  }), t('Schedule|verb'));
   if (!made) return false;
   const failure = made.to.length > 0 && await sendInvitation(made.room, made.to).catch(error => error);
   // A change of page removes the toasts of failures.
-  if (failure) toast(`${made.room.name} is scheduled, but nobody was invited: ${failure.message}. Open it to invite people.`, true);
-  else location.hash = path('rooms', made.room.id);
+  if (failure) {
+    const values = { name: made.room.name, reason: failure.message.replace(/\.$/, '') };
+    toast(t('{name} is scheduled, but nobody was invited: {reason}. Open it to invite people.', values), true);
+  } else {
+    location.hash = path('rooms', made.room.id);
+  }
   return Boolean(failure);
 }

@@ -3,6 +3,7 @@
 import { isEmployee, me } from '../api.js';
 import { h } from '../dom.js';
 import { field, choice, tick } from '../forms.js';
+import { t } from '../i18n.js';
 import { keyActions, newRoom, tables } from '../tables.js';
 
 /** @typedef {import('../tables.js').Input} Field its path is also the name of its input */
@@ -56,12 +57,12 @@ export const read = (fields, room, form) => collect(fields, f => {
  * @param {any} value
  */
 function input(f, value) {
-  const says = f.hint;
+  const label = t(f.label), says = f.hint && t(f.hint);
   switch (f.kind) {
-    case 'bool': return tick(f.label, f.path, value, { says });
-    case 'enum': return choice(f.label, f.path, value, f.choices, { says });
-    case 'int': return field(f.label, f.path, f.zeroIsBlank ? value || '' : value, { says, type: 'number', min: f.min, max: f.max });
-    default: return field(f.label, f.path, value, { says, maxlength: f.maxLength });
+    case 'bool': return tick(label, f.path, value, { says });
+    case 'enum': return choice(label, f.path, value, f.choices?.map(([choice, text]) => [choice, t(text)]), { says });
+    case 'int': return field(label, f.path, f.zeroIsBlank ? value || '' : value, { says, type: 'number', min: f.min, max: f.max });
+    default: return field(label, f.path, value, { says, maxlength: f.maxLength });
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { get, edit, isEmployee, me, post, path } from '../api.js';
 import { h } from '../dom.js';
+import { t } from '../i18n.js';
 import { head, link } from '../parts.js';
 import { field, lines, choice, group, fold, tick, changed } from '../forms.js';
 import { toast } from '../dialogs.js';
@@ -12,6 +13,7 @@ import { codeSpaceField, codeSpaces, followAccount, noNumber } from './numbers/c
 import { repeats, tomorrow } from './rooms/times.js';
 
 const manyAccounts = 50; // from which the account is searched for, not selected
+const digits = { pattern: '[0-9]{4,12}', title: t('Enter 4 to 12 digits.'), inputmode: 'numeric', autocomplete: 'off' };
 
 /** load reads the room that is edited or copied, if there is one. A customer's id limits the accounts that are offered. */
 export async function load(id, customer) {
@@ -22,68 +24,84 @@ export async function load(id, customer) {
 }
 
 export function draw({ room, described, customer, accounts, spaces }, old) {
-  if (!old && accounts.length === 0 && !isEmployee()) return [head('New room'), h('p', { class: 'empty' },
-    'There is no account yet that could pay for a room. ', me.role === 'operator' && link('/accounts/new', 'Add an account'))];
+  if (!old && accounts.length === 0 && !isEmployee()) return [head(t('New room')), h('p', { class: 'empty' },
+    t('There is no account yet that could pay for a room.'), ' ', me.role === 'operator' && link('/accounts/new', t('Add an account')))];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
   const section = (name, ...layout) => inputs(described.fields, room, name, ...layout);
   return [
-    head(old ? `Edit ${room.name}` : copied ? `Copy of ${room.name}` : 'New room'),
+    head(old ? t('Edit {name}', { name: room.name }) : copied ? t('Copy of {name}', { name: room.name }) : t('New room')),
     h('form', { class: 'sheet', key: 'room', onchange: followAccount, onsubmit: ({ target }) => keep(target, room, old, described) },
-      group('The room',
-        field('Name', 'name', copied ? `${room.name} (copy)` : room.name, { required: true, maxlength: 255, autofocus: !old }),
-        accounts.length >= manyAccounts && !old && picker('Paid by', 'account', { path: '/accounts', filters: { customer } }, { required: true }).draw({}),
-        accounts.length > 1 && accounts.length < manyAccounts && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id,
+      group(t('The room'),
+        field(t('Name'), 'name', copied ? t('{name} (copy)', { name: room.name }) : room.name,
+          { required: true, maxlength: 255, autofocus: !old }),
+        accounts.length >= manyAccounts && !old && picker(t('Paid by'), 'account', { path: '/accounts', filters: { customer } },
+          { required: true }).draw({}),
+        accounts.length > 1 && accounts.length < manyAccounts && !old && choice(t('Paid by'), 'account', room.accountId ?? accounts[0].id,
           accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
         accounts.length === 1 && !old && h('input', { type: 'hidden', name: 'account', value: accounts[0].id }),
         !isEmployee() && (!old || room.codeSpace === noNumber) && codeSpaceField(spaces, room.codeSpace),
-        isEmployee() && old && tick('Replace the access codes', 'newCodes', false, { says: 'All earlier invitations and links stop working.' }),
+        isEmployee() && old && tick(t('Replace the access codes'), 'newCodes', false,
+          { says: t('All earlier invitations and links stop working.') }),
         !isEmployee() && h('div', { class: 'pair' },
-          field('Code for guests', 'guestCode', old && room.guestCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: '4 to 12 digits. Empty: a new one is chosen.' }),
-          field('Code for moderators', 'hostCode', old && room.hostCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: 'Moderators can mute, remove and record.' }))),
-      group('When it is open',
-        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'open', value: 'always', checked: !s }), 'At any time'),
-        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'open', value: 'planned', checked: Boolean(s) }), 'For planned conferences'),
+          field(t('Code for guests'), 'guestCode', old && room.guestCode,
+            { ...digits, says: t('4 to 12 digits. Empty: a new one is chosen.') }),
+          field(t('Code for moderators'), 'hostCode', old && room.hostCode,
+            { ...digits, says: t('Moderators can mute, remove and record.') }))),
+      group(t('When it is open'),
+        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'open', value: 'always', checked: !s }), t('At any time')),
+        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'open', value: 'planned', checked: Boolean(s) }),
+          t('For planned conferences')),
         h('div', { class: 'planned' },
           h('div', { class: 'pair' },
-            field('First conference', 'start', s?.start ?? tomorrow(), { type: 'datetime-local' }),
-            field('Duration (minutes)', 'minutes', (s?.lengthSeconds ?? 3600) / 60, { type: 'number', min: 1, max: 10080 })),
+            field(t('First conference'), 'start', s?.start ?? tomorrow(), { type: 'datetime-local' }),
+            field(t('Duration (minutes)'), 'minutes', (s?.lengthSeconds ?? 3600) / 60,
+              { 'data-field': 'lengthSeconds', type: 'number', min: 1, max: 10080 })),
           h('div', { class: 'pair' },
-            choice('Repeat', 'repeat', s?.repeat ?? '',
+            choice(t('Repeat'), 'repeat', s?.repeat ?? '',
               !s?.repeat || repeats.some(([rule]) => rule === s.repeat) ? repeats : [...repeats, [s.repeat, s.repeat]]),
-            field('Last date', 'until', s?.until, { type: 'date', says: 'Leave it empty to repeat without end.' })),
-          field('Time zone', 'zone', s?.zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone, { list: 'zones' }),
+            field(t('Last date'), 'until', s?.until, { type: 'date', says: t('Leave it empty to repeat without end.') })),
+          field(t('Time zone'), 'zone', s?.zone ?? Intl.DateTimeFormat().resolvedOptions().timeZone, { list: 'zones' }),
           h('datalist', { id: 'zones' }, Intl.supportedValuesOf('timeZone').map(z => h('option', { value: z }))),
-          lines('Except on', 'except', s?.except?.join('\n'), { rows: 2, says: 'Dates without a conference, one in each line.' }),
+          lines(t('Except on'), 'except', s?.except?.join('\n'), { rows: 2, says: t('Dates without a conference, one in each line.') }),
           h('div', { class: 'pair' },
-            field('Open before the start (minutes)', 'early', (s?.earlySeconds ?? 600) / 60, { type: 'number', min: 0, max: 1440 }),
-            field('Warn before the end (minutes)', 'warning', (s?.warningSeconds ?? 300) / 60, { type: 'number', min: 0, max: 10080, says: '0: nobody is told.' })))),
-      fold('Who can do what', section('access', 'moderated', 'guestRole', 'maxParticipants', ['endGraceSeconds', 'lostGraceSeconds'])),
-      fold('What people hear', section('audio', ['entrySound', 'exitSound']),
-        field('Language channels for interpreters', 'interpretation', room.interpretation?.join(', '), { says: 'Such as es, fr. Empty: none.' })),
-      fold('Video', section('video')),
-      fold('Recording', section('recording', 'recording.mode', 'recording.announce', 'recording.tracks', ['recording.format', 'recording.retentionDays'])),
-      fold('Dial-out',
-        lines('Call when a conference begins', 'calls', room.calls?.map(n => '+' + n).join('\n'), { says: 'Telephone numbers, one in each line. The account pays.' }),
+            field(t('Open before the start (minutes)'), 'early', (s?.earlySeconds ?? 600) / 60,
+              { 'data-field': 'earlySeconds', type: 'number', min: 0, max: 1440 }),
+            field(t('Warn before the end (minutes)'), 'warning', (s?.warningSeconds ?? 300) / 60,
+              { 'data-field': 'warningSeconds', type: 'number', min: 0, max: 10080, says: t('0: nobody is told.') })))),
+      fold(t('Who can do what'), section('access', 'moderated', 'guestRole', 'maxParticipants', ['endGraceSeconds', 'lostGraceSeconds'])),
+      fold(t('What people hear'), section('audio', ['entrySound', 'exitSound']),
+        field(t('Language channels for interpreters'), 'interpretation', room.interpretation?.join(', '),
+          { says: t('Such as es, fr. Empty: none.') })),
+      fold(t('Video'), section('video')),
+      fold(t('Recording'), section('recording', 'recording.mode', 'recording.announce', 'recording.tracks',
+        ['recording.format', 'recording.retentionDays'])),
+      fold(t('Dial-out'),
+        lines(t('Call when a conference begins'), 'calls', room.calls?.map(n => '+' + n).join('\n'),
+          { says: t('Telephone numbers, one in each line. The account pays.') }),
         section('calls')),
-      fold('Keypad commands',
-        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'usual', checked: !keys }), 'Default keys'),
-        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'own', checked: Boolean(keys) }), 'Custom keys'),
-        h('div', { class: 'own' }, described.keys.map(k => field(k.label + (k.moderator ? ' (moderators)' : ''), 'key-' + k.action,
-          keys ? pressed(k.action) : k.defaultKey, { pattern: '[0-9*# ]*', autocomplete: 'off' })))),
-      !isEmployee() && fold('Sites', section('placement')),
-      h('div', { class: 'actions stay' }, h('button', { class: 'main' }, old ? 'Save' : 'Create room'), link(old ? path('rooms', room.id) : '/rooms', 'Cancel', { class: 'button' }))),
+      fold(t('Keypad commands'),
+        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'usual', checked: !keys }), t('Default keys')),
+        h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'own', checked: Boolean(keys) }), t('Custom keys')),
+        h('div', { class: 'own' }, described.keys.map(k => field(
+          k.moderator ? t('{action} (moderators)', { action: t(k.label) }) : t(k.label), 'key-' + k.action,
+          keys ? pressed(k.action) : k.defaultKey,
+          { pattern: '[0-9*# ]*', title: t('Use only digits, * and #.'), autocomplete: 'off' })))),
+      !isEmployee() && fold(t('Sites'), section('placement')),
+      h('div', { class: 'actions stay' }, h('button', { class: 'main' }, old ? t('Save') : t('Create room')),
+        link(old ? path('rooms', room.id) : '/rooms', t('Cancel'), { class: 'button' }))),
   ];
 }
 
-const list = text => text.split(/[\n,;]/).map(t => t.trim()).filter(Boolean);
+const list = text => text.split(/[\n,;]/).map(item => item.trim()).filter(Boolean);
 
 /** settings reads the form, as the API wants it. */
 function settings(form, room, described) {
   const f = form.elements, text = name => f[name].value.trim();
   const code = name => f[name] ? text(name) || 'random' : f.newCodes?.checked ? 'random' : undefined;
   return {
-    name: text('name'), guestCode: code('guestCode'), hostCode: code('hostCode'), codeSpace: f.codeSpace?.value, ...read(described.fields, room, form),
+    name: text('name'), guestCode: code('guestCode'), hostCode: code('hostCode'), codeSpace: f.codeSpace?.value,
+    ...read(described.fields, room, form),
     interpretation: list(text('interpretation')),
     calls: list(text('calls')), keys: keysOf(f, room, described.keys), schedule: plan(f, room.schedule),
   };
@@ -91,12 +109,14 @@ function settings(form, room, described) {
 
 function keysOf(f, room, actions) {
   if (f.keys.value === 'usual') return room.keys ? {} : undefined;
-  return Object.fromEntries(actions.flatMap(({ action }) => f['key-' + action].value.split(' ').filter(Boolean).map(key => [key, action])));
+  return Object.fromEntries(actions.flatMap(({ action }) =>
+    f['key-' + action].value.split(' ').filter(Boolean).map(key => [key, action])));
 }
 
 function plan(f, old) {
   if (f.open.value === 'always') return old ? { start: '' } : undefined;
-  return { start: f.start.value, zone: f.zone.value, lengthSeconds: f.minutes.value * 60, repeat: f.repeat.value, until: f.until.value || old?.until && '', except: list(f.except.value),
+  return { start: f.start.value, zone: f.zone.value, lengthSeconds: f.minutes.value * 60, repeat: f.repeat.value,
+    until: f.until.value || old?.until && '', except: list(f.except.value),
     earlySeconds: f.early.value * 60, warningSeconds: f.warning.value * 60 };
 }
 
@@ -104,13 +124,14 @@ async function keep(form, room, old, described) {
   const wanted = settings(form, room, described);
   let kept = room;
   if (old) {
-    const what = changed({ interpretation: [], ...room, calls: (room.calls ?? []).map(n => '+' + n), schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
+    const what = changed({ interpretation: [], ...room, calls: (room.calls ?? []).map(n => '+' + n),
+      schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
     if (what) kept = await edit(path('rooms', room.id), { version: room.version, ...what });
   } else {
     kept = await post('/rooms', { account: form.elements.account?.value, ...wanted, homeSite: wanted.homeSite || undefined });
   }
-  const warnings = (kept.warnings ?? []).map(warning => ` Warning: ${warning}.`).join('');
-  toast((old ? `Saved ${kept.name}.` : `${kept.name} is ready.`) + warnings);
+  const warnings = (kept.warnings ?? []).map(warning => ' ' + t('Warning: {warning}.', { warning })).join('');
+  toast((old ? t('Saved {name}.', { name: kept.name }) : t('{name} is ready.', { name: kept.name })) + warnings);
   location.hash = path('rooms', kept.id);
   return false;
 }

@@ -1,24 +1,32 @@
 // What a room's settings mean, in sentences.
 
+import { t } from '../i18n.js';
 import { span } from '../words.js';
 
-const sounds = { tone: 'a tone', name: 'the name' };
+const onEntry = { tone: t('When somebody joins, the others hear a tone.'), name: t('When somebody joins, the others hear the name.') };
+const onExit = { tone: t('When somebody leaves, the others hear a tone.'), name: t('When somebody leaves, the others hear the name.') };
+const onBoth = {
+  tone: t('When somebody joins, the others hear a tone, and likewise when somebody leaves.'),
+  name: t('When somebody joins, the others hear the name, and likewise when somebody leaves.'),
+};
 
 export function inWords(r) {
-  const guests = { speaker: 'Guests can speak.', 'listen-only': 'Guests can only listen.', moderator: 'Guests can do all that moderators can.' }[r.guestRole];
+  const guests = { speaker: t('Guests can speak.'), 'listen-only': t('Guests can only listen.'),
+    moderator: t('Guests can do all that moderators can.') }[r.guestRole];
   const { mode, announce } = r.recording;
   return [
-    r.moderated ? 'Guests wait until a moderator joins.' : 'Conferences begin with the first caller.',
-    r.moderated && r.endGraceSeconds > 0 && `They continue for ${span(r.endGraceSeconds)} after the last moderator has left.`,
-    r.lobby && 'Each guest waits in the lobby until a moderator admits them.',
+    r.moderated ? t('Guests wait until a moderator joins.') : t('Conferences begin with the first caller.'),
+    r.moderated && r.endGraceSeconds > 0 &&
+      t('They continue for {time} after the last moderator has left.', { time: span(r.endGraceSeconds) }),
+    r.lobby && t('Each guest waits in the lobby until a moderator admits them.'),
     guests,
-    r.interpretation?.length > 0 && `Interpreters have channels for ${r.interpretation.join(', ')}.`,
-    r.maxParticipants > 0 && `At most ${r.maxParticipants} people can be in.`,
-    r.entrySound !== 'none' && `When somebody joins, the others hear ${sounds[r.entrySound]}${r.exitSound === r.entrySound ? ', and likewise when somebody leaves' : ''}.`,
-    r.exitSound !== 'none' && r.exitSound !== r.entrySound && `When somebody leaves, the others hear ${sounds[r.exitSound]}.`,
-    { off: 'Conferences cannot be recorded.', 'on-demand': 'Moderators can record a conference.', always: 'Each conference is recorded.' }[mode] + (mode !== 'off' && !announce ? ' Nobody is told.' : ''),
-    r.video ? `Up to ${r.maxVideoSenders || 25} cameras and screens can be on at once.` : 'Video is off.',
-    r.callBack && 'Participants whose calls are lost are called back.',
-    r.afterCut === 'bridge' && 'After a network partition, the sites’ conferences are merged.',
+    r.interpretation?.length > 0 && t('Interpreters have channels for {languages}.', { languages: r.interpretation.join(', ') }),
+    r.maxParticipants > 0 && t('At most {count} people can be in.', { count: r.maxParticipants }),
+    ...r.entrySound === r.exitSound ? [onBoth[r.entrySound]] : [onEntry[r.entrySound], onExit[r.exitSound]],
+    { off: t('Conferences cannot be recorded.'), 'on-demand': t('Moderators can record a conference.'),
+      always: t('Each conference is recorded.') }[mode] + (mode !== 'off' && !announce ? ' ' + t('Nobody is told.') : ''),
+    r.video ? t('Up to {count} cameras and screens can be on at once.', { count: r.maxVideoSenders || 25 }) : t('Video is off.'),
+    r.callBack && t('Participants whose calls are lost are called back.'),
+    r.afterCut === 'bridge' && t('After a network partition, the sites’ conferences are merged.'),
   ].filter(Boolean);
 }

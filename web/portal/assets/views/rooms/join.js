@@ -2,6 +2,7 @@
 
 import { me, path, post } from '../../api.js';
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
 
 /** @typedef {{id: string, name: string}} Room */
 
@@ -11,9 +12,9 @@ import { button, h } from '../../dom.js';
  * @param {string} [className]
  */
 export function joinButton(room, className) {
-  const label = `Join ${room.name}`;
-  if (me.role !== 'readonly') return button('Join', () => join(() => room), { class: className, 'aria-label': label });
-  return h('a', { href: path('join', room.id), target: '_blank', class: `button ${className ?? ''}`, 'aria-label': label }, 'Join');
+  const label = t('Join {name}', { name: room.name });
+  if (me.role !== 'readonly') return button(t('Join'), () => join(() => room), { class: className, 'aria-label': label });
+  return h('a', { href: path('join', room.id), target: '_blank', class: `button ${className ?? ''}`, 'aria-label': label }, t('Join'));
 }
 
 /** @param {() => Room | Promise<Room>} findRoom */

@@ -3,6 +3,7 @@
 import { get, path, put } from '../../api.js';
 import { button, h } from '../../dom.js';
 import { editObject, picker } from '../../editor.js';
+import { t } from '../../i18n.js';
 import { panel } from '../../parts.js';
 
 /** @typedef {{id: string, name: string, customerId: string}} Room */
@@ -12,12 +13,12 @@ import { panel } from '../../parts.js';
 export const loadOwner = room => get(path('rooms', room, 'owner')).catch(error => { if (error.status !== 404) throw error; });
 
 /** @type {(room: Room, owner: Owner) => Node} */
-export const ownerPanel = (room, owner) => panel('Owner',
-  h('p', null, owner.name ? `${owner.name} (${owner.email})` : 'No member owns this room.'),
-  h('div', { class: 'actions' }, button('Hand over', () => handOver(room, owner))));
+export const ownerPanel = (room, owner) => panel(t('Owner'),
+  h('p', null, owner.name ? `${owner.name} (${owner.email})` : t('No member owns this room.')),
+  h('div', { class: 'actions' }, button(t('Hand over'), () => handOver(room, owner))));
 
 /** @type {(room: Room, owner: Owner) => Promise<unknown>} */
-const handOver = (room, owner) => editObject(`Hand over ${room.name}`, [
-  picker('New owner', 'person', { path: '/people', filters: { customer: room.customerId }, name: person => person.email },
-    { says: 'Also gets its past conferences, recordings and transcripts. Empty: nobody.' }),
+const handOver = (room, owner) => editObject(t('Hand over {name}', { name: room.name }), [
+  picker(t('New owner'), 'person', { path: '/people', filters: { customer: room.customerId }, name: person => person.email },
+    { says: t('Also gets its past conferences, recordings and transcripts. Empty: nobody.') }),
 ], { person: owner.email }, values => put(path('rooms', room.id, 'owner'), values));

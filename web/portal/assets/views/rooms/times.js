@@ -1,9 +1,11 @@
 // What the forms offer for a room's schedule.
 
+import { t } from '../../i18n.js';
+
 /** @type {[rule: string, text: string][]} */
-export const repeats = [['', 'Once'], ['FREQ=DAILY', 'Every day'], ['FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', 'Monday to Friday'],
-  ['FREQ=WEEKLY', 'Every week'], ['FREQ=WEEKLY;INTERVAL=2', 'Every two weeks'], ['FREQ=MONTHLY', 'Every month'],
-  ['FREQ=YEARLY', 'Every year']];
+export const repeats = [['', t('Once')], ['FREQ=DAILY', t('Every day')], ['FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', t('Monday to Friday')],
+  ['FREQ=WEEKLY', t('Every week')], ['FREQ=WEEKLY;INTERVAL=2', t('Every two weeks')], ['FREQ=MONTHLY', t('Every month')],
+  ['FREQ=YEARLY', t('Every year')]];
 
 /** tomorrow is the default start, for a datetime-local input. */
 export function tomorrow() {
