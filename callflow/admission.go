@@ -151,7 +151,11 @@ func (e *Engine) route(ctx context.Context, c *call.Call, in *signaling.Invite, 
 	case errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "":
 		return &call.Rejection{Status: 404, Step: "number", Detail: "not an access number"}
 	case err != nil && status != 503:
-		return &call.Rejection{Status: status, Step: "number", Detail: err.Error()}
+		rejection = &call.Rejection{Status: status, Step: "number", Detail: err.Error()}
+		if warning := outbound.RefusalWarning(err); warning != "" && c.Party.User != "" {
+			return rejection.WithWarning(warning)
+		}
+		return rejection
 	case err != nil:
 		return c.StoreFailed("number", err)
 	}

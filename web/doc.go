@@ -6,6 +6,7 @@
 //	callback   calls a user, and connects the call to a second number
 //	watch      plays the recording that a link leads to
 //	static     serves embedded files, with compression, caching and a content security policy
+//	langtest   checks the pages' translations in tests
 //
 // server/web.go has their routes.
 package web

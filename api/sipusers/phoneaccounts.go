@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"crypto/sha256"
-	"encoding/base32"
 	"errors"
 	"net/http"
 	"regexp"
@@ -130,8 +128,7 @@ var customerUsernames = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,39}$`)
 // customerUsername appends the customer's suffix to a name that lacks it. All customers share one realm. With the suffix, none can take
 // or discover another's names, or choose a name that other callers dial as a number or a code.
 func customerUsername(customer store.CustomerID, name string) (string, error) {
-	hash := sha256.Sum256([]byte(customer))
-	suffix := "." + strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:6])
+	suffix := store.UsernameSuffix(customer)
 	if name = strings.TrimSuffix(name, suffix); !customerUsernames.MatchString(name) {
 		return "", refusal.Mark(problem.New(http.StatusUnprocessableEntity,
 			"username %q: begin with a letter, and write up to 40 letters, digits, dots, hyphens and underscores", problem.Excerpt(name)),

@@ -72,6 +72,19 @@ func RefusalPrompt(err error) prompt.ID {
 	return prompt.NotCallable
 }
 
+// RefusalWarning returns a sentence for the screen of a SIP user whose own call is refused, or "". The softphone translates it.
+func RefusalWarning(err error) string {
+	switch {
+	case errors.Is(err, rights.ErrCallsOut):
+		return "You may not call outside numbers. Your manager can allow it. In an emergency, use another phone."
+	case errors.Is(err, billing.ErrNotCallable), errors.Is(err, billing.ErrTooExpensive):
+		return "Your account may not call this destination. Your provider can allow it. In an emergency, use another phone."
+	case errors.Is(err, billing.ErrBlocked):
+		return "Your account is blocked. Ask your provider. In an emergency, use another phone."
+	}
+	return ""
+}
+
 // refusalEnding returns the outcome of a call for an error of Invite or Check.
 func refusalEnding(err error) store.Ending {
 	e := store.Ending{Cause: store.CauseRefused, Status: StatusOf(err)}

@@ -65,6 +65,8 @@ type document struct {
 	Contacts   []contact   `json:"contacts,omitempty"`
 	// Locations are the names among which the user chooses for emergency calls.
 	Locations []string `json:"locations,omitempty"`
+	// Suffix ends the user names that the customer has chosen. The page hides it.
+	Suffix string `json:"suffix"`
 	turn.Grant
 }
 
@@ -113,6 +115,7 @@ func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIP
 	if !account.Blocked || emergency {
 		d.Grant = s.turn.For(turn.User{Customer: account.CustomerID, Caller: from.Key()}, now)
 	}
+	d.Suffix = store.UsernameSuffix(account.CustomerID)
 	data, _ := json.Marshal(d) // cannot fail for these types
 	return signaling.Response{Status: 200, Body: signaling.Body{Type: signaling.ColleaguesType, Data: data}}
 }

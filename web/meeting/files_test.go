@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/web/langtest"
 )
 
 func TestFilesAreDownloadsForParticipants(t *testing.T) {
@@ -70,7 +71,7 @@ func TestFilesAreDownloadsForParticipants(t *testing.T) {
 
 func TestFileRefusalsHaveTexts(t *testing.T) {
 	for _, r := range fileRefusals {
-		if _, found := catalogue("en.js")["error."+r.code]; !found {
+		if _, found := langtest.English(t)["error."+r.code]; !found {
 			t.Errorf("no text for %s", r.code)
 		}
 	}

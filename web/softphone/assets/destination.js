@@ -43,7 +43,7 @@ export class DestinationField {
       this.#suggest();
     });
     this.#input.addEventListener('keydown', event => this.#press(event));
-    this.#input.addEventListener('blur', () => this.#close());
+    for (const type of ['blur', 'change']) this.#input.addEventListener(type, () => this.#close());
     this.#list.addEventListener('mousedown', event => event.preventDefault()); // keeps the focus in the field
   }
 
@@ -115,6 +115,7 @@ export class DestinationField {
     }
     this.#list.hidden = this.#entries.length === 0;
     this.#input.ariaExpanded = String(!this.#list.hidden);
+    if (this.#active < 0) this.#list.firstElementChild?.scrollIntoView({ block: 'nearest' }); // from behind a phone's keyboard
   }
 
   /** @param {number} index */

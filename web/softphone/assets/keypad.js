@@ -15,6 +15,7 @@ export function connectDialPad() {
   const type = text => {
     const end = number.selectionEnd ?? 0, start = number.selectionStart ?? 0;
     number.setRangeText(text, text || start < end ? start : Math.max(0, start - 1), end, 'end');
+    number.dispatchEvent(new Event('change'));
   };
   pad.prepend(...createKeys(type));
   element('dial-plus').addEventListener('click', () => type('+'));
