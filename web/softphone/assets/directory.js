@@ -50,7 +50,8 @@ export class Directory {
     const colleagues = listing.colleagues.map(colleague => this.#ofColleague(colleague));
     const contacts = (listing.contacts ?? []).flatMap(ofContact);
     if (!search) this.#listed = [...colleagues, ...contacts];
-    return { self: this.#ofColleague(listing.self), colleagues, contacts, more: listing.more, contactCount: listing.contacts?.length ?? 0 };
+    return { self: this.#ofColleague(listing.self), colleagues, contacts, more: listing.more,
+      contactCount: listing.contacts?.length ?? 0 };
   }
 
   /**
