@@ -21,7 +21,10 @@ import (
 
 func (n *testNode) registerQueues() *queue.Application {
 	e := n.engine
-	queues := queue.New(e.Node, e.Dialer, e.Directory, n.groups)
+	offline := func(_ store.CustomerID, u store.SIPUser) bool {
+		return len(e.Registrar.Bindings.Of(u.Username, e.Node.Clock.Now())) == 0
+	}
+	queues := queue.New(e.Node, e.Dialer, e.Directory, n.groups, queue.Agents{Offline: offline})
 	e.Register(store.ApplicationQueue, queues)
 	e.Register(store.ApplicationAgents, codes.Agents{Groups: n.groups, Directory: e.Directory})
 	e.Register(store.ApplicationMenu, attendant.Application{Directory: e.Directory})

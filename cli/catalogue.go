@@ -50,7 +50,7 @@ the same access codes.`,
 			one := resource[v1.AccessNumber]{group: "numbers", one: "number"}
 			return append(spreadsheets(c, "numbers", "numbers", "access numbers",
 				"  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"),
-				list, one.show(c), addNumber(c), editNumber(c),
+				list, one.show(c), addNumber(c), editNumber(c), routeNumber(c),
 				one.removePermanently(c, `Active calls are not affected. The last number through which rooms are reached by their codes
 cannot be removed: add another one with its code space first, or remove the rooms.`))
 		})
@@ -63,9 +63,13 @@ func addNumber(c *connection) *cobra.Command {
 They are listed one by one. The commands edit and remove take one of them, or a block.`,
 		Example: "  conclave numbers add 498912345678 --code-space 18665552637\n" +
 			"  conclave numbers add 498912345679 --room \"Demo room\"\n" +
+			"  conclave numbers add 498912345671 --account conf1234   # its customer chooses the destination\n" +
 			"  conclave numbers add 498912345670 --forward sip:100@pbx.example.com --account conf1234",
 		RunE: c.run(func(t task) (err error) {
 			in.Number = t.args[0]
+			if in.Forwarding, err = forwardingOfFlags(in.Forwarding); err != nil {
+				return err
+			}
 			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
 				return err
 			}
@@ -74,13 +78,9 @@ They are listed one by one. The commands edit and remove take one of them, or a 
 					return err
 				}
 			}
-			if in.Forwarding != nil && in.Forwarding.Contact == "" {
-				in.Forwarding = nil
-			}
 			return sendAndPrint[v1.AccessNumber](t, http.MethodPost, "/numbers", in)
 		})}
 	addFlags(cmd, fields.Numbers, &in)
-	cmd.MarkFlagsRequiredTogether("forward", "account")
 	return cmd
 }
 
@@ -89,17 +89,41 @@ func editNumber(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "edit NUMBER", Short: "Change an access number", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. Active calls are not affected.",
 		Example: "  conclave numbers edit \"+49 89 12345678\" --language de\n  conclave numbers edit 498912345679 --room \"\"",
-		RunE: c.run(func(t task) error {
-			if f := edit.Forwarding; f != nil && !t.cmd.Flags().Changed("forward") {
-				if len(f.Trusted) > 0 || f.Elsewhere {
-					return errors.New("--trust and --elsewhere need --forward and --account")
-				}
-				edit.Forwarding = nil
+		RunE: c.run(func(t task) (err error) {
+			if edit.Forwarding, err = forwardingOfFlags(edit.Forwarding); err != nil {
+				return err
 			}
 			return sendAndPrint[v1.AccessNumber](t, http.MethodPatch, client.Path("numbers", t.args[0]), edit)
 		})}
 	editFlags(cmd, fields.Numbers, &edit)
 	cmd.Flag("language").DefValue = "" // only a new number has a default
-	cmd.MarkFlagsRequiredTogether("forward", "account")
+	return cmd
+}
+
+// forwardingOfFlags returns nil if none of its flags is given.
+func forwardingOfFlags(f *v1.Forwarding) (*v1.Forwarding, error) {
+	switch {
+	case f == nil || f.Account != "":
+		return f, nil
+	case f.Contact != "" || len(f.Trusted) > 0 || f.Elsewhere:
+		return nil, errors.New("--forward, --trust and --elsewhere need --account")
+	}
+	return nil, nil
+}
+
+func routeNumber(c *connection) *cobra.Command {
+	var to v1.PutNumberDestination
+	cmd := &cobra.Command{Use: "route NUMBER", Short: "Lead a customer's number to a user, a group or a room", Args: cobra.ExactArgs(1),
+		Long:    "A customer's manager may do this too. The account that pays for the number stays the same.",
+		Example: `  conclave numbers route "+49 89 12345671" --group hotline`,
+		RunE: c.run(func(t task) error {
+			return sendAndPrint[v1.AccessNumber](t, http.MethodPut, client.Path("numbers", t.args[0], "destination"), to)
+		})}
+	cmd.Flags().StringVar(&to.User, "user", "", "a SIP `USER`, by name or extension")
+	cmd.Flags().StringVar(&to.Group, "group", "", "a ring `GROUP`, a queue, opening hours or a menu, by name or extension")
+	cmd.Flags().StringVar(&to.Room, "room", "", "a `ROOM` of the number's account, by id or name: callers join without a code")
+	cmd.Flags().BoolVar(&to.None, "none", false, "refuse its calls")
+	cmd.MarkFlagsOneRequired("user", "group", "room", "none")
+	cmd.MarkFlagsMutuallyExclusive("user", "group", "room", "none")
 	return cmd
 }

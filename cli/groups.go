@@ -21,7 +21,8 @@ func groupsCommand() *cobra.Command {
 			"Opening hours send a call on by the time, and a menu by the caller's key.\n"+
 			"A GROUP is given by its name, extension or id.",
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{g.add(c), g.list(c), g.show(c), g.edit(c), g.remove(c), g.login(c, true), g.login(c, false), g.night(c)}
+			return []*cobra.Command{g.add(c), g.list(c), g.show(c), g.edit(c), g.remove(c), g.login(c, true), g.login(c, false), g.night(c),
+				g.importHolidays(c)}
 		})
 	for _, sub := range cmd.Commands() {
 		if sub.Name() != "add" {
@@ -128,7 +129,11 @@ func printGroup(p printer, v v1.Group, status v1.GroupStatus) error {
 	}
 	if status.Hours != nil {
 		fmt.Fprintln(p.w)
-		return p.one(*status.Hours)
+		if err := p.one(*status.Hours); err != nil || len(status.Holidays) == 0 {
+			return err
+		}
+		fmt.Fprintln(p.w)
+		return printHolidays(p, status.Holidays)
 	}
 	if v.Menu != nil {
 		return nil

@@ -56,6 +56,10 @@ type Forwarding struct {
 	VideoCodecs []string `json:"VideoCodecs,omitempty"`
 }
 
+// NoDestination is the user part of the contact of a number whose customer has not chosen a destination. Nodes of any release refuse
+// its calls, like those to a removed user.
+const NoDestination = "no-destination"
+
 // ForwardingTo returns a forwarding to the digits of a phone number.
 func ForwardingTo(payer AccountID, number string) Forwarding {
 	return Forwarding{AccountID: payer, Contact: "tel:+" + number}

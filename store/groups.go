@@ -48,6 +48,8 @@ type GroupSettings struct {
 	AnnouncePosition bool `json:",omitzero"`
 	// Callback lets a caller hang up and keep its place. The group's account pays for calling it back.
 	Callback bool `json:",omitzero"`
+	// FallbackWithoutAgents does not let callers wait while no agent is there.
+	FallbackWithoutAgents bool `json:",omitzero"`
 }
 
 // GroupKind says what a group does with a call.
@@ -129,6 +131,8 @@ func (s GroupSettings) validateKind() error {
 		return invalid(field, s.Kind, "only a queue announces positions and calls back")
 	case s.Kind != GroupQueue && s.RecordCalls:
 		return invalid(field, s.Kind, "only a queue records its calls")
+	case s.Kind != GroupQueue && s.FallbackWithoutAgents:
+		return invalid(field, s.Kind, "only a queue has agents, and a fallback without them")
 	case s.Kind != GroupHours && s.Hours != nil:
 		return invalid(field, s.Kind, "only the kind hours has opening hours")
 	case s.Kind != GroupMenu && s.Menu != nil:

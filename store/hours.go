@@ -36,10 +36,15 @@ const (
 	MaxHolidays     = 100
 )
 
+// Local returns a time on the office's clock.
+func (h OpeningHours) Local(t time.Time) time.Time {
+	zone, _ := week.Zone(h.Zone) // it has been validated
+	return t.In(cmp.Or(zone, time.UTC))
+}
+
 // At returns the period at a time. night is the state of the night key.
 func (h OpeningHours) At(t time.Time, night bool) OpeningPeriod {
-	zone, _ := week.Zone(h.Zone) // it has been validated
-	local := t.In(cmp.Or(zone, time.UTC))
+	local := h.Local(t)
 	open := len(h.Times) == 0 || slices.ContainsFunc(h.Times, func(s week.Span) bool {
 		holds, _ := s.At(local.Weekday(), local.Hour()*60+local.Minute())
 		return holds

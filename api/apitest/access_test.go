@@ -181,6 +181,7 @@ func bodies(d tenantData) map[string]string {
 	all["add-contact"] = fmt.Sprintf(`{"name":"Dora","number":"+49 40 5551234","customerId":%q}`, d.customer.ID)
 	all["add-blocked-caller"] = fmt.Sprintf(`{"number":"anonymous","customerId":%q}`, d.customer.ID)
 	all["edit-contact"], all["edit-blocked-caller"] = `{"company":"Diaz"}`, `{"note":"Spam"}`
+	all["put-number-destination"], all["read-calendar"] = `{"none":true}`, mayDayCalendar
 	all["start-capture"] = `{"number":"+49 30 7654321"}`
 	all["add-hold"] = `{"number":"+49 30 7654321","reason":"traceback"}`
 	all["export-personal-data"] = all["add-erasure"]

@@ -66,3 +66,21 @@ func TestMenuFollowsItsDestinations(t *testing.T) {
 		{"customer", "DELETE /groups/300", "", 204, ""},
 	})
 }
+
+const mayDayCalendar = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:19700501\nRRULE:FREQ=YEARLY\nSUMMARY:May Day\nEND:VEVENT\nEND:VCALENDAR\n"
+
+func TestHolidays(t *testing.T) {
+	f := newFixture(t, false)
+	const edit, read = "PATCH /groups/main", "POST /groups/main/calendar"
+	f.exchanges([]exchange{
+		{"customer", "POST /groups", `{"account":"account one","name":"Main","kind":"hours","hours":{"zone":"UTC"}}`, 201, ""},
+		{"customer", edit, `{"hours":{"holidays":["26 March, 29 March 2027"]}}`, 200, "Mar 26 has no year"},
+		{"customer", edit, `{"hours":{"holidays":["Easter"]}}`, 422, "Good Friday"},
+		{"customer", read, mayDayCalendar, 200, `"entry":"May 1 (May Day)"`},
+		{"customer", read, "May 1", 422, "not a calendar"},
+		{"other", read, mayDayCalendar, 404, ""},
+		{"customer", edit, `{"hours":{"holidays":["May 1, Dec 24 from noon"]}}`, 200, ""},
+		{"customer", read, mayDayCalendar, 200, `{"reason":"duplicate","count":1,"names":["May Day"]}`},
+		{"reader", "GET /groups/main/status", "", 200, `-12-24","times":"12:00-24:00"`},
+	})
+}

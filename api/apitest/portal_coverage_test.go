@@ -47,7 +47,7 @@ var portalModules = map[string]string{
 	"views/customers": `list-customers get-customer add-customer edit-customer remove-customer restore-customer restore-account
 		block-account block-customer unblock-customer`,
 	"views/accounts":    "list-accounts get-account add-account limit-account remove-account list-entries top-up adjust refund",
-	"views/numbers":     "list-numbers add-number edit-number remove-number",
+	"views/numbers":     "list-numbers add-number edit-number remove-number put-number-destination",
 	"views/tariffs.js":  "list-tariffs get-tariff add-tariff edit-tariff remove-tariff restore-tariff set-tariff-waiting",
 	"views/pricing":     "list-rates put-rate delete-rate import-rates",
 	"views/products.js": "list-products get-product put-product edit-product remove-product",
@@ -83,8 +83,9 @@ var portalModules = map[string]string{
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,
-	"views/groups*":       "list-groups get-group add-group edit-group remove-group get-group-status put-agent-login put-night-key",
-	"views/calllog":       "list-call-log export-call-log get-call-report",
+	"views/calllog": "list-call-log export-call-log get-call-report",
+	"views/groups*": `list-groups get-group add-group edit-group remove-group get-group-status put-agent-login put-night-key
+		read-calendar`,
 	"views/queues.js":     "list-queues take-next-caller",
 	"views/callbacks.js":  "list-callbacks put-callback remove-callback",
 	"views/applications*": "list-applications get-application add-application edit-application remove-application check-script list-example-scripts",

@@ -138,7 +138,7 @@ func TestLimitedTokensReachNothingOutsideTheirScope(t *testing.T) {
 				for _, filter := range filters {
 					status, text := f.ask(c.token, r.method, r.path+filter, r.body)
 					changes := r.method != http.MethodGet && r.Tags[0] != "Session" && r.OperationID != "try-prompt" &&
-						r.OperationID != "check-script" &&
+						r.OperationID != "check-script" && r.OperationID != "read-calendar" &&
 						!strings.HasPrefix(r.OperationID, "import-") // a dry run
 					if !r.accepts(c.token) && status != http.StatusForbidden || changes && status < 400 || status >= 500 {
 						t.Errorf("%s %s: %d %s", r.method, r.path+filter, status, text)

@@ -62,7 +62,7 @@ func TestEachChangeIsAudited(t *testing.T) {
 		if strings.HasSuffix(op.OperationID, "block-customer") {
 			want++ // for its account
 		}
-		if reads = reads || op.OperationID == "check-script"; reads {
+		if reads = reads || op.OperationID == "check-script" || op.OperationID == "read-calendar"; reads {
 			want = before
 		}
 		if len(list) != want {

@@ -28,11 +28,11 @@ var notConfiguration = map[string][]string{
 	"what users and members set": {"/session", "/sip-users/{username}/mailbox/messages", "/sip-users/{username}/mailbox/greeting",
 		"/sip-users/{username}/mailbox/pin", "edit-forwarding", "edit-speed-dials", "put-agent-login", "put-night-key", "set-room-owner"},
 	"messages, trials and new secrets": {"invite-person", "send-invitation", "make-join-link", "test-webhook", "check-script", "try-prompt",
-		"rotate-webhook-secret", "reset-sip-password", "reset-device"},
+		"rotate-webhook-secret", "reset-sip-password", "reset-device", "read-calendar"},
 	"renaming, restoring, and the end of a customer": {"edit-tariff", "edit-product", "edit-carrier",
 		"restore-account", "restore-customer", "restore-tariff", "remove-customer"},
 	"other ways to the same settings": {"/configuration", "/spreadsheets/", "put-rates", "import-rates", "revoke-call-links",
-		"/customers/{customer}/employees"},
+		"/customers/{customer}/employees", "put-number-destination"},
 }
 
 // byHooks are the operations that kinds use besides their four.

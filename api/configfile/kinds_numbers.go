@@ -70,7 +70,7 @@ func requestNumber(_ *session, e *entry, r *request) {
 	} else {
 		delete(r.body, "applicationId")
 	}
-	if e.wanted.text(forwardingContact) != "" {
+	if e.wanted.text(forwardingContact) != "" || e.given.text(forwardingAccount) != "" {
 		leadsTo = store.ApplicationForward
 	} else if rest, _ := r.body["forwarding"].(map[string]any); len(rest) == 0 {
 		delete(r.body, "forwarding")

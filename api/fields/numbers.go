@@ -36,7 +36,7 @@ var Numbers = Table{Name: "numbers", View: v1.AccessNumber{}, Requests: numberRe
 		Flag: "forward", Usage: "forward its calls to this `SIP-URI` or phone number",
 		Control: Control{Label: "Forward to", Required: true, Hint: "Such as +49 171 1234567 or sip:100@pbx.example.com."}},
 	{Path: "forwarding.account", Kind: Reference, Column: "account",
-		Flag: "account", Usage: "with --forward: the `ACCOUNT` that pays, by id or name"},
+		Flag: "account", Usage: "the `ACCOUNT` that pays, by id or name; without --forward, its customer chooses the destination"},
 	{Path: "forwarding.trusted", Kind: List, Column: "trusted",
 		Flag: "trust", Usage: "with --forward: `NETWORKS` and host names that the phone may redirect calls to",
 		Control: Control{Section: "redirects", Label: "Trusted hosts",

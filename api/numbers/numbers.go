@@ -31,6 +31,10 @@ type NumberResource struct {
 		lookup.Store
 		store.AccessNumbers
 		backend.Drafts
+		backend.GroupFinder
+		userFinder
+		Room(context.Context, store.Scope, store.RoomID) (store.Room, error)
+		ListAccounts(context.Context, store.Scope, store.Page) ([]store.Account, error)
 		Office(context.Context, store.CustomerID) (store.Office, error)
 	}
 	replica backend.Copy
@@ -77,29 +81,10 @@ func numberLabels(n *v1.AccessNumber) []lookup.Label {
 	if n.Forwarding != nil {
 		labels = append(labels, lookup.Label{ID: n.Forwarding.Account, Name: &n.AccountName})
 	}
+	if n.RoomID != "" && n.Destination != nil {
+		labels = append(labels, lookup.Label{ID: n.RoomID, Name: &n.Destination.Name})
+	}
 	return labels
-}
-
-// labelGroup names the group that a number is forwarded to, if any. It is called for each row of a list, so it takes the
-// replica, which does not wait for a distant database.
-func labelGroup(ctx context.Context, replica backend.GroupFinder, realm string, n *v1.AccessNumber) error {
-	if n.Forwarding == nil || n.CustomerID == "" {
-		return nil
-	}
-	contact, err := signaling.ReadContact(n.Forwarding.Contact)
-	if err != nil || !strings.EqualFold(contact.Host, realm) {
-		return nil // a telephone number, or another host
-	}
-	scope := store.Scope{CustomerID: store.CustomerID(n.CustomerID), AccountID: auth.CallerOf(ctx).Scope.AccountID}
-	name, _ := url.PathUnescape(contact.User) // no group has the empty name
-	found, err := replica.FindGroups(ctx, scope, name)
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	n.GroupID, n.GroupName = string(found[0].ID), found[0].Name
-	return nil
 }
 
 // InNumber is an access number in a path.
@@ -114,7 +99,7 @@ func forwardingView(f store.Forwarding) *v1.Forwarding {
 	return &v1.Forwarding{Account: string(f.AccountID), Contact: f.Contact, Trusted: f.Trusted, Elsewhere: f.Elsewhere}
 }
 
-// setForwarding forwards a number's calls to a phone of an account.
+// setForwarding forwards a number's calls to a phone of an account. Without a contact, the customer's choice stays.
 func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, f v1.Forwarding) error {
 	account, err := lookup.AccountIn(ctx, d, f.Account)
 	if err != nil {
@@ -124,6 +109,7 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 		return problem.New(http.StatusUnprocessableEntity,
 			"forwarding: a forwarded number has no room or early media, and belongs to its account's customer")
 	}
+	f.Contact = cmp.Or(f.Contact, n.Forwarding.Contact, "sip:"+store.NoDestination+"@"+d.Realm)
 	if f.Contact, err = forwardingContact(d.Country, d.Realm, f.Contact); err != nil {
 		return err
 	}
@@ -196,7 +182,7 @@ func (h NumberResource) ListNumbers(ctx context.Context, scope store.Scope, in *
 	}
 	out := rest.PageOf(page, rows, func(n store.AccessNumber) string { return string(n.ID) }, View)
 	for i := range out.Body.Items {
-		if err := labelGroup(ctx, h.replica, h.realm, &out.Body.Items[i]); err != nil {
+		if err := h.labelDestination(ctx, &out.Body.Items[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -209,7 +195,7 @@ func (h NumberResource) getNumber(ctx context.Context, in *InNumber) (*rest.Repl
 		return nil, err
 	}
 	view := View(n)
-	if err := labelGroup(ctx, h.replica, h.realm, &view); err != nil {
+	if err := h.labelDestination(ctx, &view); err != nil {
 		return nil, err
 	}
 	return lookup.Labelled(ctx, h.store, view, numberLabels)
@@ -258,8 +244,12 @@ func editOne(ctx context.Context, d *drafts.Draft, idOrNumber string, b v1.Acces
 		}
 	}
 	if b.CustomerID != nil {
+		former := n.CustomerID
 		if n.CustomerID, err = lookup.CustomerIn(ctx, d, *b.CustomerID); err != nil {
 			return nil, err
+		}
+		if n.CustomerID != former && b.Forwarding != nil && b.Forwarding.Contact == "" {
+			n.Forwarding.Contact = "" // the calls of the next customer must not reach the former one
 		}
 	}
 	if n.Application != store.ApplicationConference && (n.RoomID != "" || n.EarlyMedia) {

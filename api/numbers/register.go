@@ -7,5 +7,6 @@ import (
 // Register adds the package's operations.
 func Register(s *rest.Server) {
 	registerNumbers(s)
+	registerDestinations(s)
 	registerCallLinks(s)
 }

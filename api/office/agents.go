@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
@@ -20,6 +21,7 @@ import (
 
 // agents has the handlers of a group's present state. They read the replica and the node's memory, so they work without the database.
 type agents struct {
+	now      func() time.Time
 	state    *groups.State
 	presence backend.Presence
 	replica  backend.Copy
@@ -27,7 +29,7 @@ type agents struct {
 }
 
 func registerAgents(s *rest.Server) {
-	h := agents{state: s.Groups, presence: s.Presence, replica: s.Copy, realm: s.Realm}
+	h := agents{now: s.Now, state: s.Groups, presence: s.Presence, replica: s.Copy, realm: s.Realm}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/groups/{group}/status", ID: "get-group-status", Tag: "Office",
 		Summary: "Show a group's members and waiting callers, or whether it is open", Access: auth.Reader, Asks: true, Errors: errs}, h.status)
@@ -61,6 +63,9 @@ func (h agents) status(ctx context.Context, in *InGroup) (*rest.Reply[v1.GroupSt
 		return nil, err
 	}
 	v := v1.GroupStatus{Members: []v1.GroupMember{}, Waiting: []v1.WaitingCaller{}, Hours: hoursStatus(h.state, g)}
+	if g.Hours != nil {
+		v.Holidays = holidayDates(g.Hours.Holidays, g.Hours.Local(h.now()))
+	}
 	for _, name := range g.Members {
 		if u, err := h.member(ctx, g, name); err == nil {
 			v.Members = append(v.Members, h.view(g, u))

@@ -17,8 +17,10 @@ import (
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -33,6 +35,7 @@ type callGroups struct {
 		Draft(context.Context, func(context.Context, store.Draft) error) error
 	}
 	inviter backend.Inviter
+	cluster backend.Cluster
 	groups  *groups.State
 	state   *officestate.State
 	realm   string
@@ -45,7 +48,7 @@ type callGroups struct {
 func registerCallGroups(s *rest.Server) {
 	h := callGroups{
 		store: s.Store, inviter: s.Inviter, groups: s.Groups, state: s.OfficeState,
-		realm: s.Realm, country: s.Country, now: s.Now, recording: RecordingGate{s.Cluster, s.Store},
+		realm: s.Realm, country: s.Country, now: s.Now, recording: RecordingGate{s.Cluster, s.Store}, cluster: s.Cluster,
 	}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/groups", ID: "list-groups", Tag: "Office",
@@ -94,6 +97,7 @@ func GroupView(g store.Group) v1.Group {
 		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
 		RecordCalls:      g.RecordCalls,
 		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback, Hours: hoursView(g.Hours), Menu: menuView(g.Menu),
+		FallbackWithoutAgents: g.FallbackWithoutAgents,
 	}
 	if g.Kind == store.GroupQueue {
 		v.MaxWaitSeconds, v.MaxWaiting = int(g.LongestWait()/time.Second), g.MostWaiting()
@@ -190,6 +194,9 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 			return nil, err
 		}
 	}
+	if err := h.checkUpgraded(g); err != nil {
+		return nil, err
+	}
 	var members []store.SIPUser
 	if b.Members != nil {
 		if members, err = h.setMembers(ctx, &g, *b.Members); err != nil {
@@ -210,7 +217,26 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 			return nil, err
 		}
 	}
-	return lookup.Labelled(ctx, h.store, GroupView(g), groupLabels)
+	view := GroupView(g)
+	view.Warnings = holidayWarnings(b.Hours)
+	return lookup.Labelled(ctx, h.store, view, groupLabels)
+}
+
+// checkUpgraded refuses settings that an older node lacks. It does not name that node, which is not for customers.
+func (h callGroups) checkUpgraded(g store.Group) error {
+	var feature membership.Feature
+	var field string
+	switch {
+	case g.FallbackWithoutAgents:
+		feature, field = membership.QueueFallback, "fallbackWithoutAgents"
+	case g.Hours != nil && slices.ContainsFunc(g.Hours.Holidays, func(d week.Holiday) bool { return !d.IsPlain() }):
+		feature, field = membership.HolidayRules, "hours.holidays"
+	}
+	if feature == "" || h.cluster.Supports(feature) == nil {
+		return nil
+	}
+	err := problem.New(http.StatusConflict, "all nodes must be upgraded for %s; try again after the upgrade", feature)
+	return refusal.Mark(err, field, "group-upgrade")
 }
 
 // checkKind refuses a kind that the group cannot take. old has no name if the group is new.
@@ -230,7 +256,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 		g.Kind = store.GroupKind(*b.Kind)
 		if g.Kind == store.GroupRing {
 			g.RecordCalls = false
-			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback = 0, 0, 0, false, false
+			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback, g.FallbackWithoutAgents = 0, 0, 0, false, false, false
 		}
 	}
 	if b.Strategy != nil {
@@ -244,6 +270,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	fields.Apply(&g.MaxWaiting, b.MaxWaiting)
 	fields.Apply(&g.AnnouncePosition, b.AnnouncePosition)
 	fields.Apply(&g.Callback, b.Callback)
+	fields.Apply(&g.FallbackWithoutAgents, b.FallbackWithoutAgents)
 }
 
 // setMembers takes names or extensions, and returns their users.

@@ -3,6 +3,7 @@ package office
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 )
 
 // maxTypedHours bounds the text of opening times, and that of holidays.
-const maxTypedHours = 4096
+const maxTypedHours = 32 << 10
 
 func hoursView(h *store.OpeningHours) *v1.OpeningHours {
 	if h == nil {
@@ -59,7 +60,7 @@ func setTyped[T any](list *[]T, field string, lines *[]string, parse func(string
 	}
 	*list, err = parse(text)
 	if err != nil {
-		return problem.New(http.StatusUnprocessableEntity, "%s: %s", field, err)
+		return fmt.Errorf("%w %s: %w", store.ErrInvalid, field, err)
 	}
 	return nil
 }

@@ -10,4 +10,5 @@ func Register(s *rest.Server) {
 	registerCallGroups(s)
 	registerAgents(s)
 	registerNightKeys(s)
+	registerCalendarFiles(s)
 }

@@ -22,7 +22,7 @@ func (f *finder) number(c store.CustomerID, number, contact string, languages []
 	o := object{"number", number, c}
 	if to, err := signaling.ReadContact(contact); err == nil && strings.EqualFold(to.Host, f.cluster.realm) {
 		escaped, _, _ := strings.Cut(to.User, ";")
-		if name, _ := url.PathUnescape(escaped); !f.hasMember(c, name) {
+		if name, _ := url.PathUnescape(escaped); name != store.NoDestination && !f.hasMember(c, name) {
 			f.missingMember(o, "forwarding", name)
 		}
 	}

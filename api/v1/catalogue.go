@@ -25,6 +25,8 @@ type AccessNumber struct {
 	GroupID         string `json:"groupId,omitempty" doc:"The ring group or queue that forwarding.contact addresses. Only with GET"`
 	GroupName       string `json:"groupName,omitempty"`
 
+	Destination *NumberDestination `json:"destination,omitempty" doc:"If it leads to a user, a group or one room. Only with GET and PUT"`
+
 	LastNumber string   `json:"lastNumber,omitempty" doc:"Only when a block is saved: its last number. The other fields describe the first"`
 	Warnings   []string `json:"warnings,omitempty" doc:"References to things that do not exist. Returned only when it is saved"`
 }
@@ -32,7 +34,7 @@ type AccessNumber struct {
 // Forwarding is where the calls to an account's number go.
 type Forwarding struct {
 	Account   string   `json:"account" minLength:"1" maxLength:"255" doc:"The account that pays: id or name"`
-	Contact   string   `json:"contact" minLength:"1" maxLength:"1024" doc:"SIP URI or telephone number of the destination" example:"sip:100@pbx.example.com"`
+	Contact   string   `json:"contact" required:"false" maxLength:"1024" doc:"SIP URI or telephone number. Empty: the customer chooses" example:"sip:100@pbx.example.com"`
 	Trusted   []string `json:"trusted,omitempty" maxItems:"100" doc:"Networks, addresses and host names that it may redirect calls to; *.example.com matches subdomains" example:"[\"192.0.2.0/24\"]"`
 	Elsewhere bool     `json:"elsewhere,omitempty" doc:"Follows redirects to telephone numbers, at the account's cost. Otherwise such calls are rejected"`
 }

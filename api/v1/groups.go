@@ -25,9 +25,13 @@ type Group struct {
 	AnnouncePosition bool `json:"announcePosition,omitempty" doc:"Of a queue: callers hear their position"`
 	Callback         bool `json:"callback,omitempty" doc:"Of a queue: a caller may press 1 to keep its place and be called back"`
 
+	FallbackWithoutAgents bool `json:"fallbackWithoutAgents,omitempty" doc:"Of a queue: callers do not wait while no agent is there"`
+
 	Hours *OpeningHours `json:"hours,omitempty"`
 	Menu  *Menu         `json:"menu,omitempty"`
 	Now   *HoursStatus  `json:"now,omitempty" doc:"Of opening hours, and only in a list"`
+
+	Warnings []string `json:"warnings,omitempty" doc:"Input that may have been meant otherwise. Returned only when it is saved"`
 }
 
 // GroupSettings are the optional settings of a group. Those that are absent keep their values or defaults.
@@ -45,6 +49,8 @@ type GroupSettings struct {
 	RecordCalls      *bool `json:"recordCalls,omitempty" doc:"Only for a queue. Default: false"`
 	AnnouncePosition *bool `json:"announcePosition,omitempty" doc:"Only for a queue. Default: false"`
 	Callback         *bool `json:"callback,omitempty" doc:"Only for a queue. The group's account pays for the calls back. Default: false"`
+
+	FallbackWithoutAgents *bool `json:"fallbackWithoutAgents,omitempty" doc:"Only for a queue. Default: false"`
 
 	Hours *OpeningHoursEdit `json:"hours,omitempty" doc:"Only for the kind hours"`
 	Menu  *MenuEdit         `json:"menu,omitempty" doc:"Only for the kind menu"`
@@ -69,6 +75,8 @@ type GroupStatus struct {
 	Members []GroupMember   `json:"members" doc:"In the group's order, without users that have been removed or renamed"`
 	Waiting []WaitingCaller `json:"waiting" doc:"The callers of a queue, the oldest first"`
 	Hours   *HoursStatus    `json:"hours,omitempty"`
+
+	Holidays []Holiday `json:"holidays,omitempty" doc:"Of opening hours, the next one first"`
 }
 
 // GroupMember is the state of a SIP user in a group.

@@ -40,6 +40,7 @@ type PhoneSetup struct {
 	Extension        string   `json:"extension,omitempty"`
 	Number           string   `json:"number,omitempty" doc:"Caller ID of its outside calls. Absent: the account's"`
 	CallsOut         bool     `json:"callsOut" doc:"It may dial outside numbers, and forward to them"`
+	NoDestinations   bool     `json:"noDestinations,omitempty" doc:"Its account may call no outside number, whatever callsOut says"`
 	MayResetPassword bool     `json:"mayResetPassword" doc:"False if the operator has reserved new passwords to itself"`
 	Phones           []string `json:"phones" nullable:"false" doc:"The User-Agent of each registered phone"`
 }

@@ -110,7 +110,7 @@ func (g groupCall) skips(member store.SIPUser) bool {
 		g.dialer.Forwarding.DoNotDisturb(g.group.CustomerID, member)
 }
 
-// toQueue returns the invitation for the queue's application, which refuses it as busy if the queue is full.
+// toQueue returns the invitation for the queue's application, which refuses it as busy if the queue is full or without agents.
 func (g groupCall) toQueue() Invitation {
 	in := g.in
 	in.OnOutcome = func(e store.Ending) {
@@ -180,6 +180,9 @@ func (g groupCall) explain(ctx context.Context) (notes []string) {
 	}
 	notes = append(notes, fmt.Sprintf("its %s ring for %v, %s: %s",
 		who, g.ringTime(ctx), strategyTexts[g.group.Strategy], cmp.Or(strings.Join(names, ", "), "it has none")))
+	if g.group.FallbackWithoutAgents {
+		notes = append(notes, "callers do not wait while no agent is available")
+	}
 	if g.group.Fallback != "" {
 		notes = append(notes, "a call that nobody takes goes to "+g.group.Fallback)
 	}

@@ -31,6 +31,12 @@ const Protection Feature = "the protection period and legal holds"
 // SIPDomains are the customers' own. An older node challenges their users in its realm, and does not find them by their local names.
 const SIPDomains Feature = "SIP domains"
 
+// HolidayRules are holidays that move, have times or have a name. An older node cannot read opening hours with one.
+const HolidayRules Feature = "holidays that move, or have times or names"
+
+// QueueFallback is the fallback of a queue without agents. An older node lets its callers wait, and drops the setting in an edit.
+const QueueFallback Feature = "the fallback of a queue without agents"
+
 // PBXTrunks are SIP users with the settings of a PBX. An older node takes them for phones.
 const PBXTrunks Feature = "PBX trunks"
 
@@ -60,6 +66,8 @@ var featureLevels = map[Feature]uint64{
 	SIPDomains:        14,
 	CallRecording:     14,
 	ManagerPhones:     14,
+	HolidayRules:      14,
+	QueueFallback:     14,
 	PBXTrunks:         14,
 	PhoneBooks:        14,
 	Devices:           14,

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/teambition/rrule-go"
+
+	"github.com/conclave-voice/conclave/internal/week"
 )
 
 // dayFilter selects the days that match the BY parts of a rule, other than BYSETPOS (RFC 5545, section 3.3.10).
@@ -99,12 +101,4 @@ func (d day) inYear() place {
 }
 
 // easter is Easter Sunday by the Gregorian calendar. BYEASTER is the library's extension, which stored rules may have.
-func easter(year int) day {
-	golden, century := year%19, year/100
-	toFullMoon := (century - century/4 - (8*century+13)/25 + 19*golden + 15) % 30
-	if toFullMoon == 29 || toFullMoon == 28 && golden > 10 {
-		toFullMoon--
-	}
-	fullMoon := firstOf(year, 3) + 20 + day(toFullMoon)
-	return fullMoon.weekStart(rrule.SU) + 7
-}
+func easter(year int) day { return dayOf(week.Easter(year)) }

@@ -2,87 +2,95 @@ package week
 
 import (
 	"fmt"
-	"regexp"
-	"strings"
+	"slices"
 	"time"
 )
 
-// Holiday is a range of calendar days. Its dates have the year 0 if it returns every year.
-type Holiday struct{ first, last time.Time }
+// Holiday is a range of calendar days, a day that moves, or a part of one day. Dates are midnights in UTC.
+type Holiday struct {
+	first, last time.Time // with the year 0 if it returns every year
+	moving      movingDay // replaces first and last, unless it is zero
+	from, to    int       // minutes since midnight; both are 0 for whole days
+	name        string
+}
 
 const yearlyLayout = "Jan 2"
 
-// dateLayouts have no slashes, because 1/5 is in January for some and in May for others.
-var dateLayouts = []string{
-	time.DateOnly, yearlyLayout, "January 2", "2 Jan", "2 January", "2.1.",
-	"Jan 2 2006", "January 2 2006", "2 Jan 2006", "2 January 2006", "2.1.2006",
+func date(year int, month time.Month, day int) time.Time {
+	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 }
 
-var (
-	commaBeforeYear = regexp.MustCompile(`, *(\d{4}(?:$|[^-\d]|-\D))`)
-	ordinal         = regexp.MustCompile(`(\d)(?:st|nd|rd|th)\b`)
-	daysAfterMonth  = regexp.MustCompile(`^([a-z]+) (\d+)-(\d+)( \d{4})?$`)
-	daysBeforeMonth = regexp.MustCompile(`^(\d+)-(\d+) ([a-z]+)( \d{4})?$`)
-)
+func (h Holiday) moves() bool { return h.moving != movingDay{} }
 
-// ParseHolidays reads a list such as "Dec 24-26, 1 May; 2027-03-26 to 2027-03-29". Its errors name the fix.
-func ParseHolidays(text string) (list []Holiday, _ error) {
-	text = commaBeforeYear.ReplaceAllString(text, " $1")
-	for entry := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ';' || r == '\n' }) {
-		if strings.TrimSpace(entry) == "" {
-			continue
-		}
-		h, err := parseHoliday(entry)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, h)
-	}
-	return list, nil
+// Name may be empty.
+func (h Holiday) Name() string { return h.name }
+
+// Unnamed returns the same days without a name.
+func (h Holiday) Unnamed() Holiday {
+	h.name = ""
+	return h
 }
 
-func parseHoliday(typed string) (Holiday, error) {
-	const mostHyphens = 5
-	text := ordinal.ReplaceAllString(tidy(typed), "$1")
-	text = daysAfterMonth.ReplaceAllString(text, "$1 $2$4-$1 $3$4")
-	text = daysBeforeMonth.ReplaceAllString(text, "$1 $3$4-$2 $3$4")
-	if day, valid := parseDate(text); valid {
-		return Holiday{day, day}, nil
-	}
-	parts := strings.SplitN(text, "-", mostHyphens+1)
-	for i := range parts {
-		first, validFirst := parseDate(strings.Join(parts[:i], "-"))
-		last, validLast := parseDate(strings.Join(parts[i:], "-"))
-		yearly := first.Year() == 0
-		ordered := !last.Before(first) || yearly && last.Month() != first.Month()
-		if validFirst && validLast && yearly == (last.Year() == 0) && ordered {
-			return Holiday{first, last}, nil
-		}
-	}
-	return Holiday{}, fmt.Errorf("%.64q: write Dec 25 or Dec 24 to Jan 1 for every year, and 2027-03-26 or 2027-08-02 to 2027-08-13 for one",
-		strings.TrimSpace(typed))
-}
+// IsPlain reports whether it has only fixed dates: no rule, no times and no name.
+func (h Holiday) IsPlain() bool { return h == Holiday{first: h.first, last: h.last} }
 
-func parseDate(text string) (_ time.Time, valid bool) {
-	for _, layout := range dateLayouts {
-		if day, err := time.Parse(layout, text); err == nil {
-			return day, true
-		}
-	}
-	return time.Time{}, false
-}
-
-// Has reports whether the date of a local time is one of the holiday's.
+// Has reports whether a local time is within the holiday.
 func (h Holiday) Has(local time.Time) bool {
-	year, month, day := local.Date()
-	if h.first.Year() == 0 {
-		year = 0 // a leap year
+	if minute := local.Hour()*60 + local.Minute(); h.to != 0 && (minute < h.from || minute >= h.to) {
+		return false
 	}
-	date := time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
+	first, _, found := h.Next(local)
+	return found && !first.After(date(local.Date()))
+}
+
+// Next returns the first occurrence that does not end before the date of a local time.
+func (h Holiday) Next(local time.Time) (first, last time.Time, found bool) {
+	today := date(local.Date())
+	if !h.moves() && h.first.Year() != 0 {
+		return h.first, h.last, !h.last.Before(today)
+	}
+	for year := today.Year() - 1; ; year++ { // 29 February pauses for eight years at most
+		if first, last = h.in(year); !last.Before(today) && !last.Before(first) {
+			return first, last, true
+		}
+	}
+}
+
+// SortHolidays sorts by the next occurrences. Holidays that are over come last.
+func SortHolidays(list []Holiday, local time.Time) {
+	next := map[Holiday]time.Time{}
+	for _, h := range list {
+		first, _, found := h.Next(local)
+		if !found {
+			first = first.AddDate(10_000, 0, 0)
+		}
+		next[h] = first
+	}
+	slices.SortStableFunc(list, func(a, b Holiday) int { return next[a].Compare(next[b]) })
+}
+
+// in returns the occurrence of a year. For 29 February of a common year, last is before first.
+func (h Holiday) in(year int) (first, last time.Time) {
+	if h.moves() {
+		day := h.moving.in(year)
+		return day, day
+	}
+	first = h.first.AddDate(year, 0, 0)
 	if h.last.Before(h.first) { // over New Year
-		return !date.Before(h.first) || !date.After(h.last)
+		year++
 	}
-	return !date.Before(h.first) && !date.After(h.last)
+	if last = h.last.AddDate(year, 0, 0); last.Month() != h.last.Month() {
+		last = last.AddDate(0, 0, -1)
+	}
+	return first, last
+}
+
+// Times returns the part of the day, such as "12:00-24:00", or "" for whole days.
+func (h Holiday) Times() string {
+	if h.to == 0 {
+		return ""
+	}
+	return Span{All, h.from, h.to}.String()
 }
 
 // String formats h in the syntax of ParseHolidays.
@@ -91,10 +99,19 @@ func (h Holiday) String() string {
 	if h.first.Year() == 0 {
 		layout = yearlyLayout
 	}
-	if h.first.Equal(h.last) {
-		return h.first.Format(layout)
+	text := h.first.Format(layout)
+	if h.moves() {
+		text = h.moving.String()
+	} else if !h.first.Equal(h.last) {
+		text += " to " + h.last.Format(layout)
 	}
-	return h.first.Format(layout) + " to " + h.last.Format(layout)
+	if h.to != 0 {
+		text += " " + h.Times()
+	}
+	if h.name != "" {
+		text += fmt.Sprintf(" (%s)", h.name)
+	}
+	return text
 }
 
 // MarshalText writes String.
@@ -102,6 +119,6 @@ func (h Holiday) MarshalText() ([]byte, error) { return []byte(h.String()), nil 
 
 // UnmarshalText reads one entry of ParseHolidays.
 func (h *Holiday) UnmarshalText(text []byte) (err error) {
-	*h, err = parseHoliday(string(text))
+	*h, err = ParseHoliday(string(text))
 	return err
 }

@@ -12,9 +12,10 @@ import (
 )
 
 const (
-	noon         = minutesOfDay / 2
-	clockPattern = `(\d\d?)(?:[:.h]?(\d\d))? ?(am|pm|h)?`
-	separators   = " ,;:&/+"
+	noon            = minutesOfDay / 2
+	earliestMorning = 7 * 60
+	clockPattern    = `(\d\d?)(?:[:.h]?(\d\d))? ?(am|pm|h)?`
+	separators      = " ,;:&/+"
 )
 
 var (
@@ -118,7 +119,6 @@ func readClock(parts []string) (_ clockTime, valid bool) {
 
 // readTimes returns the From and To of a span.
 func readTimes(first, last []string) (from, to int, _ error) {
-	const earliestMorning = 7 * 60
 	begin, validBegin := readClock(first)
 	end, validEnd := readClock(last)
 	from, to = begin.minutes, cmp.Or(end.minutes, minutesOfDay)

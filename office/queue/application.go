@@ -28,10 +28,18 @@ type Application struct {
 	admitting sync.Mutex // makes counting the callers and adding one a single step
 }
 
+// Agents is what the application needs to tell whether a queue is without agents.
+type Agents struct {
+	// Offline reports whether a user has no phone that this node can call. It must read only memory.
+	Offline func(store.CustomerID, store.SIPUser) bool
+	// Clustered is set if agents may log in at other nodes.
+	Clustered bool
+}
+
 // New returns the application. Call Run.
-func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, state *groups.State) *Application {
+func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory, state *groups.State, agents Agents) *Application {
 	return &Application{
-		node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state),
+		node: node, dialer: dialer, directory: names, groups: state, dispatcher: newDispatcher(node, names, state, agents),
 		absentees: queueing.NewAbsentees(node),
 	}
 }
@@ -42,7 +50,8 @@ func (a *Application) Run(ctx context.Context) error {
 	return nil
 }
 
-// Accept puts a call at the end of its queue. It refuses it as busy if the queue is full, and the dialer then calls the fallback.
+// Accept puts a call at the end of its queue. It refuses it as busy if the queue is full or without agents, and the dialer then
+// calls the fallback.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	c.Row.CustomerID = c.Target.CustomerID
 	c.NoteCourse(store.CourseGroup, string(queueID(c)))
@@ -51,6 +60,9 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 		return call.Acceptance{}, c.StoreFailed("queue", err)
 	}
 	c.Payer = call.PayerOf(c.Target)
+	if queue.FallbackWithoutAgents && a.isUnstaffed(ctx, queue) {
+		return call.Acceptance{}, &call.Rejection{Status: 486, Cause: store.CauseBusy, Step: "queue", Detail: withoutAgents}
+	}
 	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
 	shown.Name = cmp.Or(a.directory.ContactName(ctx, c.Payer.Customer, c.Node.Country.Read(shown.Number)), shown.Name)
 
@@ -106,6 +118,12 @@ func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, e
 	ctx, cancel := a.node.StoreContext(ctx)
 	defer cancel()
 	return a.directory.Group(ctx, c.Target.CustomerID, string(queueID(c)))
+}
+
+func (a *Application) isUnstaffed(ctx context.Context, queue store.Group) bool {
+	ctx, cancel := a.node.StoreContext(ctx)
+	defer cancel()
+	return a.dispatcher.staffingOf(queue, a.directory.Members(ctx, queue)) == unstaffed
 }
 
 func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Target.Feature.Argument) }

@@ -28,8 +28,11 @@ type dispatcher struct {
 	node      *call.Node
 	directory directory.Directory
 	groups    *groups.State
+	agents    Agents
+	started   time.Time
 	wake      chan struct{}
 	queues    map[store.GroupID]settings // only run uses it
+	absences  absences                   // likewise
 
 	mu      sync.Mutex
 	waiting map[store.CustomerID]map[store.CallID]caller
@@ -50,13 +53,15 @@ type settings struct {
 // proposal is the agents that a caller may be offered to, in the order of the strategy.
 type proposal struct {
 	settings
-	idle []store.SIPUser
+	idle     []store.SIPUser
+	deserted bool // no agent is there, and the caller is to leave
 }
 
-func newDispatcher(node *call.Node, names directory.Directory, state *groups.State) *dispatcher {
+func newDispatcher(node *call.Node, names directory.Directory, state *groups.State, agents Agents) *dispatcher {
 	d := &dispatcher{
 		node: node, directory: names, groups: state, wake: make(chan struct{}, 1), queues: map[store.GroupID]settings{},
 		waiting: map[store.CustomerID]map[store.CallID]caller{}, changed: map[store.CustomerID]bool{},
+		agents: agents, started: node.Clock.Now(), absences: absences{},
 	}
 	node.Activity.Watch(func(p activity.Party) { d.notice(p.Customer) })
 	return d
@@ -122,6 +127,7 @@ func (d *dispatcher) run(ctx context.Context) {
 		case <-d.wake:
 		case <-ticker.Chan():
 			all = true
+			d.absences.prune(d.node.Clock.Now())
 			maps.DeleteFunc(d.queues, func(_ store.GroupID, s settings) bool { return d.node.Clock.Since(s.read) > settingsTime })
 		}
 		for _, customer := range d.due(all) {
@@ -140,6 +146,10 @@ func (d *dispatcher) serve(ctx context.Context, customer store.CustomerID) {
 		}
 		served[id] = true
 		p := proposal{settings: d.settingsOf(ctx, customer, id)}
+		if d.absences.observe(id, d.staffingOf(p.queue, p.members), d.node.Clock.Now()) {
+			d.dismiss(p.settings)
+			continue
+		}
 		for _, agent := range p.members {
 			if !taken[agent.Username] && d.groups.Status(p.queue, agent) == groups.Idle {
 				taken[agent.Username], p.idle = true, append(p.idle, agent)
@@ -148,6 +158,15 @@ func (d *dispatcher) serve(ctx context.Context, customer store.CustomerID) {
 		if w := d.find(entry); w != nil && (p.closed || len(p.idle) > 0) {
 			d.groups.Sort(p.queue, p.idle)
 			w.propose(&p)
+		}
+	}
+}
+
+// dismiss sends this node's callers of a queue to its fallback. Those who are to be called back keep their places.
+func (d *dispatcher) dismiss(s settings) {
+	for _, entry := range d.groups.Waiting(s.queue) {
+		if w, waits := d.find(entry).(*waiting); waits {
+			w.propose(&proposal{settings: s, deserted: true})
 		}
 	}
 }

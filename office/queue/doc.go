@@ -13,7 +13,8 @@
 //	dispatcher.go    decides which callers get which agents
 //	waiting.go       a waiting call
 //	offer.go         rings agents for it
-//	overflow.go      sends it to the fallback after the longest wait
+//	staffing.go      decides whether a queue is without agents
+//	overflow.go      sends it to the fallback
 //	menu.go          announces its position, and offers a callback
 //	callback.go      rings agents for a caller who has hung up
 package queue

@@ -99,6 +99,9 @@ func (w *waiting) Ready() func() {
 		case !w.call.Active() || w.offer != nil || w.state.IsClaimed() || w.state.Overflow != nil:
 		case p.closed:
 			w.overflow("left", "the queue has been removed")
+		case p.deserted && w.state.CallsBack:
+		case p.deserted:
+			w.overflow("left", withoutAgents)
 		default:
 			w.offerTo(p)
 		}

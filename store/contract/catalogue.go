@@ -88,7 +88,8 @@ func testOwnNumbers(f *fixture) {
 	f.must(f.s.CreateAccessNumber(ctx, n))
 	got, err := f.s.AccessNumberByNumber(ctx, n.Number)
 	f.equal(got, err, n)
-	f.must(f.s.DeleteRoom(ctx, f.own, r.ID))
+	f.is(f.s.DeleteRoom(ctx, f.own, r.ID), store.ErrInUse)
+	f.must(f.s.DeleteRoom(ctx, everything, r.ID))
 	n.RoomID = ""
 	got, err = f.s.AccessNumberByNumber(ctx, n.Number)
 	f.equal(got, err, n)

@@ -196,7 +196,7 @@ customers:
       - name: Hours
         account: acme-1
         kind: hours
-        hours: {zone: Europe/Berlin, times: ["mon-fri 08:00-18:00"], holidays: [Dec 25], open: Menu, closed: "+49301234567", holiday: alice}
+        hours: {zone: Europe/Berlin, times: ["mon-fri 08:00-18:00"], holidays: [Dec 25, "Easter Sunday -2 12:00-24:00 (Good Friday)"], open: Menu, closed: "+49301234567", holiday: alice}
       - name: Menu
         account: acme-1
         kind: menu
@@ -213,6 +213,7 @@ customers:
         max-waiting: 5
         wrap-up-seconds: 10
         announce-position: true
+        fallback-without-agents: true
         callback: true
     office:
       voice-mail: true

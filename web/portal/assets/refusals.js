@@ -87,6 +87,14 @@ export const refusals = {
   'phone-book-upgrade': () => t('The phone system is being upgraded. Try again later.'),
 
   // Numbers, groups and opening hours
+  'number-unassigned': () => t('Only your provider can change this number.'),
+  'number-has-rooms': () => t('Callers reach rooms by this number. Give those rooms another number, or none, first.'),
+  'room-account': v => t('Choose a room of the account {account}, which pays for this number.', v),
+  'room-has-number': v => t('The number +{number} leads to this room. Change that under Numbers first.', v),
+  'holiday-date': () => t('Check the dates and times of the holiday.'),
+  'calendar-file': () => t('This is not a calendar with events. Choose an .ics file, and unpack a ZIP file first.'),
+  'calendar-size': () => t('This calendar has too many events. Export one that has only the holidays.'),
+  'group-upgrade': () => t('This is not available until your provider has finished an upgrade.'),
 
   // Employees
   'role-needs-email': () => t('This role needs an e-mail address to sign in with.'),
