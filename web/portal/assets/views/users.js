@@ -7,6 +7,7 @@ import { t } from '../i18n.js';
 import { Listing } from '../listing.js';
 import { facts, head, link, panel } from '../parts.js';
 import { displayName, localName } from '../usernames.js';
+import { userCallsPanel } from './calllog/userpanel.js';
 import { createCallLink } from './office/calllinks.js';
 import { devicesPanel } from './office/devices.js';
 import { backTo, customerOf, emptyList, isOperator, mayChange, officeTabs, opensNewForm, tabs, titleFor } from './office/frame.js';
@@ -93,6 +94,7 @@ function drawUser(detail) {
     ])),
     pbxPanel(user),
     phonesPanel(user),
+    userCallsPanel(detail.calls),
     devices && devicesPanel(user, devices.items),
     registrations && registrationsPanel(registrations),
     forwardingPanel(detail),

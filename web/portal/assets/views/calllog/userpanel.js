@@ -3,10 +3,10 @@
 import { get, path } from '../../api.js';
 import { h } from '../../dom.js';
 import { t } from '../../i18n.js';
+import { query } from '../../listing.js';
 import { link, panel } from '../../parts.js';
 import { isOperator } from '../office/frame.js';
 import { addressOf, parametersOf } from './filters.js';
-import { query } from '../../listing.js';
 import { keptFor } from './kept.js';
 import { userTable, withRecordings } from './rows.js';
 
@@ -16,14 +16,18 @@ const kept = keptFor(15_000);
 
 /**
  * loadUserCalls never fails, so that the rest of the page is shown.
- * @type {(user: string, customer?: string) => Promise<UserCalls>}
+ * @type {(user: string) => Promise<UserCalls>}
  */
-export async function loadUserCalls(user, customer) {
-  const address = path('sip-users', user, 'call-log') + query({ ...parametersOf({ period: 'week' }), limit: '5' });
-  return { user, customer, page: await kept(user, () => get(address).then(withRecordings).catch(() => undefined)) };
+export const loadUserCalls = user => kept(user, () => read(user).catch(() => ({ user })));
+
+/** @param {string} user */
+async function read(user) {
+  const page = await get(path('sip-users', user, 'call-log') + query({ ...parametersOf({ period: 'week' }), limit: '5' }));
+  const account = isOperator() ? await get(path('accounts', (await get(path('sip-users', user))).accountId)) : undefined;
+  return { user, customer: account?.customerId, page: await withRecordings(page) };
 }
 
 /** @param {UserCalls} calls */
 export const userCallsPanel = ({ user, customer, page }) => panel(t('Recent calls'),
   userTable(page?.items ?? [], user, page ? t('No recent calls.') : t('The calls cannot be read at the moment.')),
-  h('p', null, link(addressOf('call-log', { customer: isOperator() ? customer : '', user }), t('Show all calls'))));
+  h('p', null, link(addressOf('call-log', { customer, user }), t('Show all calls'))));

@@ -4,6 +4,7 @@ import { get, path } from '../../api.js';
 import { button, h, time } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { facts, head, link, panel } from '../../parts.js';
+import { userCallsPanel } from '../calllog/userpanel.js';
 import { createCallLink } from '../office/calllinks.js';
 import { devicesPanel } from '../office/devices.js';
 import { backTo } from '../office/frame.js';
@@ -93,6 +94,7 @@ export function drawEmployee(detail) {
     h('div', { class: 'employee-panels' }, phone ? extensionPanel(phone) : noPhonePanel(employee), signInPanel(detail),
       phone && [pbxPanel(phone.user), mailboxPanel(phone), forwardingPanel(phone)]),
     phone && [
+      userCallsPanel(phone.calls),
       phone.devices && devicesPanel(phone.user, phone.devices.items), phonesPanel(phone.user), speedDialPanel(phone),
       phone.registrations && registrationsPanel(phone.registrations),
     ],

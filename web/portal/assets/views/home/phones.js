@@ -11,9 +11,11 @@ import { addressOf, parametersOf } from '../calllog/filters.js';
 import { keptFor } from '../calllog/kept.js';
 import { loadStatus, stopwatch } from '../groups/status.js';
 
+/** @typedef {import('../office/userform.js').User} User */
+
 /**
  * @typedef {object} Office
- * @property {{username: string, name?: string, status: string}[]} users
+ * @property {User[]} users
  * @property {{id: string, kind: string}[]} groups
  * @property {{application: string, customerId?: string}[]} numbers
  * @property {{calls: number, missed: number, outgoing: number}} [today] absent if it cannot be read
@@ -24,12 +26,18 @@ import { loadStatus, stopwatch } from '../groups/status.js';
 const kept = keptFor(15_000), keptQueues = keptFor(3000);
 const maxUsers = 10_000, namedPhones = 3;
 
+/**
+ * isOffline is false for a PBX with a fixed address, which never registers.
+ * @param {User} user
+ */
+export const isOffline = user => !user.phones?.length && !user.pbxAddress && !user.pbxSecondAddress;
+
 /** @param {Office} office */
 export const hasPhones = ({ users, groups, numbers }) => users.length + groups.length > 0 || numbers.some(n => n.application === 'forward');
 
 /** @returns {Promise<Office>} */
 async function loadOffice() {
-  const [users, groups, numbers] = await Promise.all([all('/presence', maxUsers), all('/groups'), all('/numbers')]);
+  const [users, groups, numbers] = await Promise.all([all('/sip-users', maxUsers), all('/groups'), all('/numbers')]);
   const office = { users, groups, numbers };
   if (!hasPhones(office)) return office;
   const report = await get('/call-log/report' + query(parametersOf({ period: 'today' }))).catch(() => undefined);
@@ -54,7 +62,7 @@ const tile = (to, title, count, detail, colour = '') => link(to, [h('strong', nu
 
 /** @param {Phones} phones */
 export function phoneTiles({ users, today, waiting }) {
-  const offline = users.filter(user => user.status === 'offline');
+  const offline = users.filter(isOffline);
   const longest = Math.max(0, ...waiting.map(caller => Math.floor((Date.now() - Date.parse(caller.since)) / 1000)));
   return h('section', { key: 'phones' }, h('h2', null, t('Phone system')), h('div', { class: 'cards tiles' },
     tile(addressOf('call-log', { period: 'today' }), t('Calls today'), today?.calls,
@@ -63,6 +71,6 @@ export function phoneTiles({ users, today, waiting }) {
       Boolean(today?.missed) && t('See who has called'), 'bad'),
     tile('/queues', t('Callers waiting'), waiting.length,
       waiting.length > 0 && t('Longest wait: {time}', { time: stopwatch(longest) }), 'warn'),
-    tile(offline.length === 1 ? path('users', offline[0].username) : '/users', t('Phones offline'), offline.length,
+    tile(offline.length === 1 ? path('users', 'show', offline[0].username) : '/users', t('Phones offline'), offline.length,
       offline.slice(0, namedPhones).map(displayName).join(', ') + (offline.length > namedPhones ? ', …' : ''), 'warn')));
 }

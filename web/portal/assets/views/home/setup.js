@@ -5,6 +5,7 @@ import { button, h } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { icon } from '../../icons.js';
 import { link } from '../../parts.js';
+import { isOffline } from './phones.js';
 
 /** @typedef {import('./phones.js').Office} Office */
 /** @typedef {{title: string, says: string, done: boolean, to: string, action: string}} Step */
@@ -14,10 +15,10 @@ function stepsOf({ users, groups, numbers, today }) {
   const own = numbers.filter(n => n.customerId || n.application === 'forward');
   return [
     { title: t('Add your employees'), says: t('Each gets an extension, a sign-in and a mailbox.'),
-      done: users.length > 0, to: '/users/new', action: t('Add an employee') },
+      done: users.length > 0, to: '/employees/new', action: t('Add an employee') },
     { title: t('Connect a phone'), says: t('Use a desk phone, an app or the browser.'),
-      done: users.some(user => user.status !== 'offline') || Boolean(today?.outgoing),
-      to: users.length > 0 ? path('users', users[0].username) : '/users', action: t('Set up a phone') },
+      done: !users.every(isOffline) || Boolean(today?.outgoing),
+      to: users.length > 0 ? path('employees', 'show', users[0].username) : '/employees', action: t('Set up a phone') },
     { title: t('Decide who takes calls'), says: t('Add a queue or a ring group, then a menu and opening hours if you want them.'),
       done: groups.length > 0, to: '/groups', action: t('Open call groups') },
     { title: t('Lead your number there'),

@@ -7,6 +7,7 @@ import { facts, panel } from '../../parts.js';
 import { displayName, localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
 import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from '../forwarding.js';
+import { loadUserCalls } from '../calllog/userpanel.js';
 import { mayChange } from './frame.js';
 import { resetPassword } from './userform.js';
 
@@ -17,6 +18,7 @@ import { resetPassword } from './userform.js';
  * @property {{speedDials: Record<string, string>}} [dials]
  * @property {import('../registrations.js').History} [registrations]
  * @property {{items: import('./devices.js').Device[]}} [devices]
+ * @property {import('../calllog/userpanel.js').UserCalls} calls
  */
 
 /** @type {(username: string) => Promise<Settings>} */
@@ -24,9 +26,10 @@ export async function loadSettings(username) {
   const setting = (/** @type {string} */ name) => get(path('sip-users', username, name)).catch(error => {
     if (error.status !== 404) throw error;
   });
+  const calls = loadUserCalls(username);
   const [forwarding, dials, registrations, devices] =
     await Promise.all(['forwarding', 'speed-dials', 'registrations', 'devices'].map(setting));
-  return { forwarding, dials, registrations, devices };
+  return { forwarding, dials, registrations, devices, calls: await calls };
 }
 
 /** @param {unknown[]} buttons */
