@@ -2,6 +2,7 @@
 
 import { get, path } from '../../api.js';
 import { button, h, table, time } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { Listing } from '../../listing.js';
 import { facts, head, link, panel } from '../../parts.js';
 import { tables } from '../../tables.js';
@@ -14,7 +15,7 @@ import { adjust, ledgerColumns, refund, topUp } from './ledger.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
 
-const ledger = new Listing('entries');
+const ledger = new Listing(t('Search'));
 
 /** @param {string} idOrName */
 export async function load(idOrName) {
@@ -28,12 +29,13 @@ export function draw({ account: a, entries }) {
   const editable = isOperator() && !a.removedAt;
   return [
     isOperator() ? breadcrumbs(['/customers', 'Customers'], [path('customers', a.customerId), a.customerName])
-      : breadcrumbs(['/accounts', 'Accounts']),
-    head(a.name, !a.removedAt && link(path('prices', a.id), 'Prices', { class: 'button' }), isOperator() && actions(a)),
-    h('section', { class: 'panel', 'aria-label': 'Balance' }, balance(a)),
-    actionPanel('Settings', editable && button('Edit settings', () => editSettings(a)), settings(a)),
-    actionPanel('Outbound calls', editable && button('Edit limits', () => editCallLimits(a)), callLimits(a)),
-    panel('Ledger', table('', ledgerColumns, entries.items, 'Top-ups, refunds, adjustments and the charges for calls appear here.'),
+      : breadcrumbs(['/accounts', t('Accounts')]),
+    head(a.name, !a.removedAt && link(path('prices', a.id), t('Prices'), { class: 'button' }), isOperator() && actions(a)),
+    h('section', { class: 'panel', 'aria-label': t('Balance') }, balance(a)),
+    actionPanel(t('Settings'), editable && button('Edit settings', () => editSettings(a)), settings(a)),
+    actionPanel(t('Outbound calls'), editable && button('Edit limits', () => editCallLimits(a)), callLimits(a)),
+    panel(t('Ledger'), table('', ledgerColumns, entries.items,
+      t('Top-ups, refunds, adjustments and the charges for calls appear here.')),
       ledger.pager(entries)),
   ];
 }
@@ -53,10 +55,11 @@ function actions(a) {
 function balance(a) {
   const figure = (/** @type {string} */ amount) => h('span', { class: 'figure' }, money(amount, a.currency));
   return facts([
-    ['Balance', figure(a.balance)],
-    ['Available funds', figure(a.funds)],
-    ['Reserved for calls', figure(a.reserved)],
-    ['Status', [status(a), a.blockedBy === 'customer' && ' with its customer', a.removedAt && [' ', time(a.removedAt)]]],
+    [t('Balance'), figure(a.balance)],
+    [t('Available funds'), figure(a.funds)],
+    [t('Reserved for calls'), figure(a.reserved)],
+    [t('Status'), [status(a), a.blockedBy === 'customer' && isOperator() && ' with its customer',
+      a.removedAt && [' ', time(a.removedAt)]]],
   ]);
 }
 
@@ -66,39 +69,41 @@ function balance(a) {
  */
 function settings(a) {
   const worded = {
-    tariffId: ['Tariff', a.tariffName && link(path('tariffs', a.tariffId), a.tariffName)],
-    productId: ['Product', a.productName && link('/products', a.productName)],
-    creditLimit: ['Credit limit', money(a.creditLimit, a.currency)],
-    lowBalance: ['Low balance alert', a.lowBalance ? `Below ${money(a.lowBalance, a.currency)}` : 'Off'],
-    offlineCredit: ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
-    maxCallSeconds: ['Longest call', a.maxCallSeconds ? span(a.maxCallSeconds) : 'No limit'],
-    adHocConferences: ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
-    video: ['Video', a.video ? 'Allowed' : 'Not allowed'],
+    tariffId: [t('Tariff'), a.tariffName && link(path('tariffs', a.tariffId), a.tariffName)],
+    productId: [t('Product'), a.productName && link('/products', a.productName)],
+    creditLimit: [t('Credit limit'), money(a.creditLimit, a.currency)],
+    lowBalance: [t('Low balance alert'),
+      a.lowBalance ? t('Below {amount}', { amount: money(a.lowBalance, a.currency) }) : t('Off')],
+    offlineCredit: [t('Offline credit'), a.offlineCredit ? money(a.offlineCredit, a.currency) : t('Default')],
+    maxCallSeconds: [t('Longest call'), a.maxCallSeconds ? span(a.maxCallSeconds) : t('No limit')],
+    adHocConferences: [t('Ad-hoc conferences'), a.adHocConferences ? t('Allowed') : t('Not allowed')],
+    video: [t('Video'), a.video ? t('Allowed') : t('Not allowed')],
   };
   const others = tables.accounts.filter(i => ['settings', 'more'].includes(i.section) && i.path !== 'name' && !(i.path in worded));
-  return facts([...Object.values(worded), ...others.map(i => [i.label, plainly(a[i.path])]), ['Created', day(a.createdAt)]]);
+  return facts([...Object.values(worded), ...others.map(i => [t(i.label), plainly(a[i.path])]), [t('Created'), day(a.createdAt)]]);
 }
 
 /** @param {unknown} value a number is a limit */
 function plainly(value) {
-  if (typeof value === 'boolean') return value ? 'Yes' : 'No';
-  if (typeof value === 'number') return value ? number(value) : 'No limit';
+  if (typeof value === 'boolean') return value ? t('Yes') : t('No');
+  if (typeof value === 'number') return value ? number(value) : t('No limit');
   return value;
 }
 
 /** @param {{to: string[], domestic?: string}} calls */
 function destinations({ to, domestic }) {
-  if (to.includes('*')) return 'All';
+  if (to.includes('*')) return t('All');
   if (to.length) return to.map(prefix => '+' + prefix).join(', ');
+  if (domestic === 'none' && !isOperator()) return t('None: ask your provider to allow outside calls');
   if (domestic === 'none') return 'None: the account lists no destinations, and no country is configured';
-  return domestic ? `Domestic numbers (${domestic}), except premium-rate ones` : 'Default';
+  return domestic ? t('Domestic numbers ({country}), except premium-rate ones', { country: domestic }) : t('Default');
 }
 
 /** @param {Values} a */
 const callLimits = ({ calls, currency }) => facts([
-  ['Destinations', destinations(calls)],
-  ['Max. per minute', exact(calls.perMinute, currency)],
-  ['Concurrent calls', number(calls.atOnce)],
-  ['Daily spending limit', money(calls.aDay, currency)],
-  ['Caller ID', calls.from ? telephone(calls.from) : 'That of the room or the SIP user, otherwise withheld'],
+  [t('Destinations'), destinations(calls)],
+  [t('Max. per minute'), exact(calls.perMinute, currency)],
+  [t('Concurrent calls'), number(calls.atOnce)],
+  [t('Daily spending limit'), money(calls.aDay, currency)],
+  [t('Caller ID'), calls.from ? telephone(calls.from) : t('That of the room or the SIP user, otherwise withheld')],
 ]);

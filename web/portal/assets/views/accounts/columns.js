@@ -1,5 +1,6 @@
 import { path } from '../../api.js';
 import { word } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { link } from '../../parts.js';
 import { money } from '../../words.js';
 import { customerLink, isOperator } from '../customers/common.js';
@@ -9,15 +10,15 @@ import { customerLink, isOperator } from '../customers/common.js';
 
 /** @param {Values} account */
 export function status(account) {
-  if (account.removedAt) return word('Removed', 'bad');
-  if (account.blocked) return word('Blocked', 'bad');
-  if (Number(account.funds) <= 0) return word('No funds', 'warn');
-  if (account.lowBalance && Number(account.balance) < Number(account.lowBalance)) return word('Low balance', 'warn');
-  return word('Active', 'good');
+  if (account.removedAt) return word(t('Removed'), 'bad');
+  if (account.blocked) return word(t('Blocked'), 'bad');
+  if (Number(account.funds) <= 0) return word(t('No funds'), 'warn');
+  if (account.lowBalance && Number(account.balance) < Number(account.lowBalance)) return word(t('Low balance'), 'warn');
+  return word(t('Active'), 'good');
 }
 
 /** @type {Column} */
-export const nameColumn = ['Name', a => link(path('accounts', a.id), a.name)];
+export const nameColumn = [t('Name'), a => link(path('accounts', a.id), a.name)];
 
 /**
  * @param {boolean} withCustomer
@@ -29,8 +30,8 @@ export function accountColumns(withCustomer) {
     nameColumn,
     withCustomer && ['Customer', customerLink],
     isOperator() && ['Tariff', a => a.tariffName],
-    ['Status', status],
-    ['Balance', a => money(a.balance, a.currency), 'number'],
+    [t('Status'), status],
+    [t('Balance'), a => money(a.balance, a.currency), 'number'],
   ];
   return columns.filter(column => column !== false);
 }

@@ -1,6 +1,7 @@
 // The list of accounts. The addresses are #/accounts, #/accounts/new, #/accounts/removed and #/accounts/ID.
 
 import { button, h, time } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { Listing } from '../../listing.js';
 import { head, link } from '../../parts.js';
 import { addOnOpen, breadcrumbs, customerLink, isOperator, restore, tabs } from '../customers/common.js';
@@ -10,7 +11,7 @@ import { addAccount } from './forms.js';
 
 export const open = addOnOpen('accounts', addAccount);
 
-const listing = new Listing('accounts');
+const listing = new Listing(t('Search accounts'));
 
 const isList = (/** @type {string} */ id) => ['', 'new', 'removed'].includes(id);
 
@@ -25,11 +26,11 @@ export function draw(data, id = '') {
   if (showsRemoved(id)) return drawRemoved(data);
   if (!isList(id)) return account.draw(data);
   return [
-    head('Accounts', isOperator() && [link('/accounts/removed', 'Removed', { class: 'button' }),
+    head(t('Accounts'), isOperator() && [link('/accounts/removed', 'Removed', { class: 'button' }),
       link('/spreadsheets/accounts', 'Spreadsheet', { class: 'button' }), button('New account', () => addAccount(), { class: 'main' })]),
-    tabs('accounts'),
-    listing.draw(data, accountColumns(isOperator()), ['An account holds the balance that pays for a customer’s rooms and calls. ',
-      isOperator() ? [link('/accounts/new', 'Add the first account'), '.'] : 'Ask your provider for one.']),
+    isOperator() && tabs('accounts'),
+    listing.draw(data, accountColumns(isOperator()), [t('An account holds the balance that pays for a customer’s rooms and calls.'), ' ',
+      isOperator() ? [link('/accounts/new', 'Add the first account'), '.'] : t('Ask your provider for one.')]),
   ];
 }
 

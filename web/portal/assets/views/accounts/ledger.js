@@ -4,21 +4,24 @@ import { path, post } from '../../api.js';
 import { toast } from '../../dialogs.js';
 import { time } from '../../dom.js';
 import { amount, editObject, filled, text } from '../../editor.js';
+import { t } from '../../i18n.js';
 import { exact, money } from '../../words.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
 
 /** @type {Record<string, string>} */
-const kinds = { usage: 'Call', 'top-up': 'Top-up', refund: 'Refund', adjustment: 'Adjustment', correction: 'Correction' };
+const kinds = {
+  usage: t('Call|noun'), 'top-up': t('Top-up'), refund: t('Refund'), adjustment: t('Adjustment'), correction: t('Correction'),
+};
 
 /** @type {import('../../listing.js').Column<Values>[]} Balances keep all their digits here, so that the rows add up. */
 export const ledgerColumns = [
-  ['Type', e => kinds[e.kind] ?? e.kind],
-  ['Time', e => time(e.at)],
-  ['Reason', e => e.parties ? `${e.reason} ${e.parties}` : e.reason],
-  ['By', e => e.kind === 'usage' ? '' : e.author],
-  ['Amount', e => exact(e.amount, e.currency), 'number'],
-  ['Balance', e => exact(e.balance, e.currency), 'number'],
+  [t('Type'), e => kinds[e.kind] ?? e.kind],
+  [t('Time'), e => time(e.at)],
+  [t('Reason'), e => e.parties ? `${e.reason} ${e.parties}` : e.reason],
+  [t('By'), e => e.kind === 'usage' ? '' : e.author],
+  [t('Amount'), e => exact(e.amount, e.currency), 'number'],
+  [t('Balance'), e => exact(e.balance, e.currency), 'number'],
 ];
 
 /** @param {Values} a */

@@ -13,7 +13,7 @@ import { address, exportButtons, monthChooser, monthName, reportZone, tabs, zone
 
 export const every = 0;
 
-const customers = new Listing('customers');
+const customers = new Listing('Search customers');
 
 /** @param {string[]} rest */
 export async function load(...rest) {

@@ -2,6 +2,8 @@
 
 import { me, path, request } from '../../api.js';
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
+import { locale } from '../../language.js';
 import { query } from '../../listing.js';
 import { link, save } from '../../parts.js';
 
@@ -52,13 +54,13 @@ export function addMonths(month, n) {
 
 /** @type {(month: string, options?: Intl.DateTimeFormatOptions) => string} */
 export const monthName = (month, options = { month: 'long', year: 'numeric' }) =>
-  new Date(month).toLocaleDateString(undefined, { ...options, timeZone: 'UTC', calendar: 'gregory' });
+  new Date(month).toLocaleDateString(locale(), { ...options, timeZone: 'UTC', calendar: 'gregory' });
 
 /** @type {(page: string, at: Address) => unknown} */
 export function tabs(page, { customer, month }) {
-  const titles = { usage: 'Usage', statements: 'Statements',
+  const titles = { usage: t('Usage'), statements: t('Statements'),
     ...me.role === 'operator' && { revenue: 'Revenue', counts: 'Users and numbers' } };
-  return h('nav', { class: 'views', 'aria-label': 'Billing' }, Object.entries(titles).map(([name, title]) =>
+  return h('nav', { class: 'views', 'aria-label': t('Billing') }, Object.entries(titles).map(([name, title]) =>
     link(path(name, ...customer ? ['of', customer] : [], month), title, { 'aria-current': name === page && 'page' })));
 }
 
@@ -68,9 +70,10 @@ export function monthChooser(page, { subject, month, zone }) {
   const months = new Set([month, ...Array.from({ length: monthsOffered }, (_, i) => addMonths(latest, -i))].sort().reverse());
   const onchange = (/** @type {{target: HTMLSelectElement}} */ { target }) => { location.hash = to(target.value); };
   return h('div', { class: 'actions period' },
-    link(to(addMonths(month, -1)), '‹', { class: 'button', 'aria-label': 'Previous month' }),
-    h('select', { 'aria-label': 'Month', onchange }, [...months].map(m => h('option', { value: m, selected: m === month }, monthName(m)))),
-    month < latest && link(to(addMonths(month, 1)), '›', { class: 'button', 'aria-label': 'Next month' }));
+    link(to(addMonths(month, -1)), '‹', { class: 'button', 'aria-label': t('Previous month') }),
+    h('select', { 'aria-label': t('Month'), onchange },
+      [...months].map(m => h('option', { value: m, selected: m === month }, monthName(m)))),
+    month < latest && link(to(addMonths(month, 1)), '›', { class: 'button', 'aria-label': t('Next month') }));
 }
 
 export function zoneChooser() {
@@ -78,7 +81,7 @@ export function zoneChooser() {
     localStorage.setItem(zoneKey, target.value === 'UTC' ? '' : 'local');
     target.form?.requestSubmit(); // reloads the page
   };
-  return localZone !== 'UTC' && h('form', { class: 'period', onsubmit: () => {} }, h('select', { 'aria-label': 'Time zone', onchange },
+  return localZone !== 'UTC' && h('form', { class: 'period', onsubmit: () => {} }, h('select', { 'aria-label': t('Time zone'), onchange },
     ['UTC', localZone].map(zone => h('option', { value: zone, selected: zone === reportZone() }, zone))));
 }
 
@@ -86,7 +89,7 @@ export function zoneChooser() {
 
 /** @type {(path: string, parameters: Query | (() => Query), name: string) => unknown[]} */
 export const exportButtons = (path, parameters, name) => Object.entries({ csv: 'CSV', xlsx: 'Excel' }).map(([format, title]) =>
-  button(`Export ${title}`, async () => {
+  button(t('Export {format}', { format: title }), async () => {
     const chosen = typeof parameters === 'function' ? parameters() : parameters;
     save(await (await request('GET', path + query({ ...chosen, format }))).blob(), `${name}.${format}`);
     return false;

@@ -29,7 +29,7 @@ import { addMonths, address, exportButtons, monthChooser, monthName, reportZone,
 export const every = 0;
 
 const months = 12;
-const customers = new Listing('customers');
+const customers = new Listing('Search customers');
 
 /** The year is read once for each visit, not again for each search and page of customers. */
 let year = { source: '', rows: /** @type {Revenue[]} */ ([]) };

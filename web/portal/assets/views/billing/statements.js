@@ -3,6 +3,7 @@
 import { get, me, path } from '../../api.js';
 import { fetchAppearance } from '../../brand.js';
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { Listing, query } from '../../listing.js';
 import { head, link } from '../../parts.js';
 import { address, exportButtons, monthChooser, monthName, reportZone, tabs, zoneChooser } from './period.js';
@@ -14,7 +15,7 @@ import { statement } from './statement.js';
 
 export const every = 0;
 
-const customers = new Listing('customers');
+const customers = new Listing('Search customers');
 let showExact = false, showRemoved = false;
 
 /** @param {string[]} rest */
@@ -36,12 +37,12 @@ export function draw(data) {
   const { at, source, content, issuer } = data;
   const name = `Statement ${at.month} ${at.account && content.accounts[0]?.accountName || content.customerName}`;
   return [
-    head(`Statement for ${monthName(at.month)}`, monthChooser('statements', at), zoneChooser()),
+    head(t('Statement for {month}', { month: monthName(at.month) }), monthChooser('statements', at), zoneChooser()),
     tabs('statements', { ...at, customer: me.role === 'operator' ? content.customerId : undefined }),
     h('div', { class: 'actions' },
-      button('Print', () => { window.print(); return false; }, { class: 'main' }),
+      button(t('Print'), () => { window.print(); return false; }, { class: 'main' }),
       exportButtons(source + '/export', { month: at.month, zone: at.zone }, name),
-      button(showExact ? 'Hide exact amounts' : 'Show exact amounts', () => { showExact = !showExact; }, { class: 'plain' })),
+      button(showExact ? t('Hide exact amounts') : t('Show exact amounts'), () => { showExact = !showExact; }, { class: 'plain' })),
     statement(content, showExact, issuer),
   ];
 }

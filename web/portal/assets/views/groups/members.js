@@ -3,6 +3,7 @@
 import { get } from '../../api.js';
 import { button, h } from '../../dom.js';
 import { field } from '../../forms.js';
+import { t } from '../../i18n.js';
 import { query } from '../../listing.js';
 import { userLabel } from '../office/frame.js';
 
@@ -19,10 +20,10 @@ export class MembersField {
   /** @type {string | undefined} */
   #customer;
   #searches = 0;
-  #chosen = h('ol', { class: 'members', 'aria-label': 'Members' });
-  #offers = h('div', { class: 'actions offers', role: 'group', 'aria-label': 'Users to add' });
-  #search = field('Members', 'memberSearch', '', {
-    type: 'search', placeholder: 'Search by name or extension', autocomplete: 'off', maxlength: 100, oninput: () => this.#suggest(),
+  #chosen = h('ol', { class: 'members', 'aria-label': t('Members') });
+  #offers = h('div', { class: 'actions offers', role: 'group', 'aria-label': t('Users to add') });
+  #search = field(t('Members'), 'memberSearch', '', {
+    type: 'search', placeholder: t('Search by name or extension'), autocomplete: 'off', maxlength: 100, oninput: () => this.#suggest(),
     form: 'none', // it belongs to no form, so that Enter does not save the group
   });
 
@@ -34,10 +35,15 @@ export class MembersField {
     });
   }
 
-  /** @param {string | undefined} customer the id of the customer whose users are offered */
-  offerUsersOf(customer) {
-    this.#customer = customer;
-    return this.#suggest();
+  /**
+   * @param {string} customer the id of the customer whose users are offered
+   * @param {Member[]} members
+   */
+  static async of(customer, members) {
+    const made = new MembersField(members);
+    made.#customer = customer;
+    await made.#suggest();
+    return made;
   }
 
   draw() {
@@ -50,7 +56,7 @@ export class MembersField {
   async #suggest() {
     const turn = ++this.#searches, customer = this.#customer;
     const search = this.#search.querySelector('input').value.trim(), limit = String(this.#members.length + suggested);
-    const { items } = customer ? await get('/sip-users' + query({ customer, search, limit })) : { items: [] };
+    const { items } = await get('/sip-users' + query({ customer, search, limit }));
     if (turn !== this.#searches) return;
     this.#found = items;
     this.#update();
@@ -68,12 +74,14 @@ export class MembersField {
   #update() {
     const members = this.#members;
     this.#chosen.replaceChildren(...members.map((member, i) => h('li', null, h('span', null, userLabel(member)),
-      this.#button('Up', `Up: ${userLabel(member)}`, () => members.splice(i - 1, 2, member, members[i - 1]), i === 0),
-      this.#button('Remove', `Remove ${userLabel(member)}`, () => members.splice(i, 1)))));
+      this.#button(t('Up'), t('Up: {name}', { name: userLabel(member) }),
+        () => members.splice(i - 1, 2, member, members[i - 1]), i === 0),
+      this.#button(t('Remove'), t('Remove {name}', { name: userLabel(member) }), () => members.splice(i, 1)))));
     const others = this.#found.filter(user => !members.some(member => member.username === user.username)).slice(0, suggested);
-    this.#offers.replaceChildren(...others.map(user =>
-      this.#button(`Add ${userLabel(user)}`, `Add ${userLabel(user)}`, () => members.push(user))));
-    const none = this.#customer ? 'No SIP users found.' : 'Choose the account first.';
-    if (this.#found.length === 0) this.#offers.append(h('small', null, none));
+    this.#offers.replaceChildren(...others.map(user => {
+      const label = t('Add {name}', { name: userLabel(user) });
+      return this.#button(label, label, () => members.push(user));
+    }));
+    if (this.#found.length === 0) this.#offers.append(h('small', null, t('No employees with a phone were found.')));
   }
 }

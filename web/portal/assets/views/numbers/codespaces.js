@@ -3,6 +3,7 @@
 import { all, get, path } from '../../api.js';
 import { h } from '../../dom.js';
 import { choice } from '../../forms.js';
+import { t } from '../../i18n.js';
 import { query } from '../../listing.js';
 import { number, telephone } from '../../words.js';
 import { asksForCodes } from './destinations.js';
@@ -32,8 +33,8 @@ export async function codeSpaces(customer) {
 
 /** @param {string[]} numbers */
 function summary(numbers) {
-  const more = numbers.length - shownNumbers;
-  return numbers.slice(0, shownNumbers).join(', ') + (more > 0 ? ` and ${number(more)} more` : '');
+  const more = numbers.length - shownNumbers, shown = numbers.slice(0, shownNumbers).join(', ');
+  return more > 0 ? t('{numbers} and {more} more', { numbers: shown, more: number(more) }) : shown;
 }
 
 /**
@@ -41,8 +42,8 @@ function summary(numbers) {
  * @param {string} [value]
  */
 export const codeSpaceField = (spaces, value) => h('div', { id: 'code-space', own: true },
-  spaces.length > 0 ? choice('Callers dial', 'codeSpace', value, [...spaces, [noNumber, 'No number: browsers only']])
-    : h('p', { class: 'soft' }, 'People join in their browsers. There is no access number to dial.'));
+  spaces.length > 0 ? choice(t('Callers dial'), 'codeSpace', value, [...spaces, [noNumber, t('No number: browsers only')]])
+    : h('p', { class: 'soft' }, t('People join in their browsers. There is no access number to dial.')));
 
 /**
  * followAccount handles a change in the room form: an account of another customer has other code spaces.

@@ -3,9 +3,11 @@
 import { get, path } from '../../api.js';
 import { inputsOf } from '../../catalogue.js';
 import { picker, readAs, section } from '../../editor.js';
+import { FieldError } from '../../fielderrors.js';
 import { query } from '../../listing.js';
 import { localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
+import { onlyAccount } from '../office/frame.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
 
@@ -38,6 +40,16 @@ export const destinations = filters => [{
     conferenceSettings,
   ],
   body: (form, old) => conference(form, { roomId: '', codeSpace: form.codeSpace || old.number }),
+}, {
+  value: 'customer', text: 'The customer’s choice', says: 'Its manager leads it to a user, a group, a menu, opening hours or a room.',
+  fields: [
+    picker('Paying account', 'account', { path: '/accounts', filters }, { says: 'Empty: the customer’s only account.' }), redirects,
+  ],
+  async body(form) {
+    const account = form.account || form.customerId && await onlyAccount(form.customerId);
+    if (!account) throw new FieldError('account', 'Choose the account that pays for the number.');
+    return forward({ account, ...form.redirects });
+  },
 }, {
   value: 'room', text: 'One room', says: 'Callers join as guests, without an access code.',
   fields: [picker('Room', 'room', { path: '/rooms', filters }, required), conferenceSettings],
@@ -77,7 +89,7 @@ export const asksForCodes = n => n.application === 'conference' && !n.roomId;
  */
 export const formValues = n => ({
   ...n, ...n.forwarding, number: telephone(n.number ?? ''), customer: n.customerName ?? '', language: n.language || 'en',
-  leadsTo: n.application === 'conference' ? (n.roomId ? 'room' : 'rooms') : n.application,
+  leadsTo: n.application === 'conference' ? (n.roomId ? 'room' : 'rooms') : n.destination ? 'customer' : n.application,
   room: n.roomName, program: n.applicationName, account: n.accountName, contact: n.forwarding?.contact.replace(/^tel:/, ''),
 });
 
@@ -98,7 +110,8 @@ async function roomID({ room, customerId }) {
 /** @param {Values} form */
 async function groupForwarding({ group: name, customerId }) {
   const group = await get(path('groups', name) + query({ customer: customerId }));
+  // Groups are in the realm of the users.
   const { items: [user] } = await get('/sip-users' + query({ customer: group.customerId, search: group.members[0], limit: '1' }));
-  if (!user) throw new Error(`${group.customerName} has no SIP users. Add one first.`); // groups are in the realm of the users
+  if (!user) throw new Error(`${group.customerName} has no SIP users. Select “The customer’s choice”, and then press Destination.`);
   return { account: group.accountId, contact: `sip:${group.extension || encodeURIComponent(group.name)}@${user.realm}` };
 }

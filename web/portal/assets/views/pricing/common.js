@@ -4,6 +4,7 @@ import { get, Refused } from '../../api.js';
 import { inputsOf } from '../../catalogue.js';
 import { h } from '../../dom.js';
 import { text } from '../../editor.js';
+import { t } from '../../i18n.js';
 import { link } from '../../parts.js';
 import { tables } from '../../tables.js';
 
@@ -25,7 +26,7 @@ export const currencyFormat = { pattern: '[A-Za-z]{3}', title: 'Three letters, s
 export const international = prefix => prefix ? '+' + prefix : '';
 
 /** @param {string} [prefix] */
-export const prefixText = prefix => international(prefix) || 'All numbers';
+export const prefixText = prefix => international(prefix) || t('All numbers');
 
 /**
  * tabs links related pages.

@@ -2,6 +2,7 @@
 
 import { path } from '../../api.js';
 import { button, h, time, word } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { Listing } from '../../listing.js';
 import { link } from '../../parts.js';
 import { exact } from '../../words.js';
@@ -32,7 +33,7 @@ import { editRate, removeRate } from './rateform.js';
  * @property {string} [zone]
  */
 
-const rates = new Listing('prefixes and destinations');
+const rates = new Listing('Search prefixes and destinations');
 
 /**
  * @param {string} tariff its id
@@ -50,8 +51,8 @@ export async function loadRates(tariff, history) {
  * @param {string} currency
  */
 export function price(r, currency) {
-  if (r.unpriced) return word('No rate', 'soft');
-  if (r.state) return r.state === 'blocked' ? word('Blocked', 'bad') : word('Removed', 'soft');
+  if (r.unpriced) return word(t('No rate'), 'soft');
+  if (r.state) return r.state === 'blocked' ? word(t('Blocked'), 'bad') : word(t('Removed'), 'soft');
   return exact(r.perMinute, currency);
 }
 
@@ -62,12 +63,12 @@ export function price(r, currency) {
  */
 export function billing(r, currency) {
   const terms = [
-    r.connect && `${exact(r.connect, currency)} per call`,
-    r.least && `at least ${exact(r.least, currency)}`,
-    r.most && `at most ${exact(r.most, currency)}`,
-    r.freeSeconds && `first ${r.freeSeconds} s free`,
-    r.graceSeconds && `free up to ${r.graceSeconds} s`,
-    r.freeWaiting && 'waiting for the moderator is free',
+    r.connect && t('{amount} per call', { amount: exact(r.connect, currency) }),
+    r.least && t('at least {amount}', { amount: exact(r.least, currency) }),
+    r.most && t('at most {amount}', { amount: exact(r.most, currency) }),
+    r.freeSeconds && t('first {seconds} s free', { seconds: r.freeSeconds }),
+    r.graceSeconds && t('free up to {seconds} s', { seconds: r.graceSeconds }),
+    r.freeWaiting && t('waiting for the moderator is free'),
     ...(r.periods ?? []).map(p => `${exact(p.perMinute, currency)} ${p.when} (${r.zone ?? 'UTC'})`),
   ].filter(Boolean);
   if (r.state || r.unpriced) return '';
@@ -76,32 +77,33 @@ export function billing(r, currency) {
 
 /** @type {(currency: string) => import('../../listing.js').Column<Rate>[]} */
 export const rateColumns = currency => [
-  ['Prefix', r => r.service === 'short' && r.prefix || prefixText(r.prefix), 'nowrap'],
-  ['Destination', r => r.name],
-  ['Service', r => services[r.service].replace(' calls', '')],
-  ['Per minute', r => price(r, currency), 'number'],
-  ['Billing', r => billing(r, currency)],
-  ['Effective', r => r.scheduled ? h('div', null, time(r.from), h('small', null, word('Scheduled', 'warn'))) : time(r.from) || 'Always'],
+  [t('Prefix'), r => r.service === 'short' && r.prefix || prefixText(r.prefix), 'nowrap'],
+  [t('Destination'), r => r.name],
+  [t('Service'), r => t(services[r.service]).replace(' calls', '')],
+  [t('Per minute'), r => price(r, currency), 'number'],
+  [t('Billing'), r => billing(r, currency)],
+  [t('Effective'), r => r.scheduled ? h('div', null, time(r.from), h('small', null, word(t('Scheduled'), 'warn')))
+    : time(r.from) || t('Always')],
 ];
 
 /**
- * @param {Tariff} t
+ * @param {Tariff} tariff
  * @param {Rate} r
  */
-function buttons(t, r) {
+function buttons(tariff, r) {
   const removal = r.scheduled ? 'Withdraw' : r.state === 'blocked' ? 'Unblock' : 'Remove';
-  return actions(!r.state && button('Edit', () => editRate(t, r)), button(removal, () => removeRate(t, r)));
+  return actions(!r.state && button('Edit', () => editRate(tariff, r)), button(removal, () => removeRate(tariff, r)));
 }
 
 /**
- * @param {Tariff} t
+ * @param {Tariff} tariff
  * @param {import('../../listing.js').Page<Rate>} page
  * @param {boolean} history
  */
-export function drawRates(t, page, history) {
-  const columns = rateColumns(t.currency);
-  if (!history && !t.removedAt) columns.push(['', r => buttons(t, r)]);
+export function drawRates(tariff, page, history) {
+  const columns = rateColumns(tariff.currency);
+  if (!history && !tariff.removedAt) columns.push(['', r => buttons(tariff, r)]);
   const empty = ['This tariff has no rates. Conferences and outbound calls need one. Add a rate, or ',
-    link(path('tariffs', t.id, 'import'), 'import a price list'), '.'];
+    link(path('tariffs', tariff.id, 'import'), 'import a price list'), '.'];
   return rates.draw(page, columns, empty, history ? 'All past, current and scheduled rates.' : 'The longest matching prefix applies.');
 }
