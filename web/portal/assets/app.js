@@ -4,7 +4,7 @@ import { token, get, me, remove, signedIn, Refused } from './api.js';
 import { setTitle } from './brand.js';
 import { h, patch, listen, button } from './dom.js';
 import { icon } from './icons.js';
-import { pages } from './pages.js';
+import { pages, pagesOf } from './pages.js';
 import { toast } from './dialogs.js';
 import { localName } from './usernames.js';
 import { showErrors } from './fielderrors.js';
@@ -27,7 +27,7 @@ let of = [];   // what of it
 let round = 0; // of showing; an answer to an earlier one comes too late
 let timer;
 
-const mine = () => pages.filter(p => p.roles.includes(who.role) || who.sipUser && p.roles.includes('user'));
+const mine = () => pagesOf(who);
 
 /** where is the page that the address names, and what of it. */
 function where() {
@@ -115,7 +115,7 @@ function frame() {
 }
 
 function mark(page) {
-  const entry = page.icon ? page.name : page.parent;
+  const entry = page.icon ? page.name : mine().find(p => p.name === page.parent)?.parent ?? page.parent;
   for (const a of document.querySelectorAll('#menu a, #tabs a')) {
     if (a.hash === '#/' + entry) a.setAttribute('aria-current', 'page');
     else a.removeAttribute('aria-current');

@@ -2,7 +2,7 @@
 
 import { t } from './i18n.js';
 
-const customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
+const manager = ['customer'], customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
 const employee = ['member', 'receptionist'], people = [...all, ...employee];
 
 /** pages are in the order of the menu, under their groups. The first one that somebody may see is where they begin. Those without
@@ -17,28 +17,13 @@ export const pages = Object.entries({
     { name: 'keys', title: 'Keys', parent: 'cluster', roles: operator, module: () => import('./views/cluster/keys.js') },
     { name: 'setup', title: 'Setup', parent: 'cluster', roles: operator, module: () => import('./views/cluster/setup.js') },
   ],
-  [t('Conferencing')]: [
-    { name: 'rooms', title: t('Rooms'), icon: 'room', roles: people, module: () => import('./views/rooms.js') },
-    { name: 'conferences', title: t('Conferences'), icon: 'conference', roles: people, module: () => import('./views/conferences.js') },
-    { name: 'recordings', title: t('Recordings'), icon: 'recording', roles: people, module: () => import('./views/recordings.js') },
-    { name: 'transcripts', title: t('Transcripts'), icon: 'transcript', roles: people, module: () => import('./views/transcripts.js') },
-    { name: 'prompts', title: t('Prompts'), icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
-  ],
-  [t('Phone')]: [
-    { name: 'my-voicemail', title: t('Voice mail'), icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
-    { name: 'my-calls', title: t('Call history'), icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
-    { name: 'contacts', title: t('Phone book'), icon: 'book', roles: ['user', ...employee], module: () => import('./views/contacts.js') },
-    { name: 'my-forwarding', title: t('Forwarding'), icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
-    { name: 'my-phone', title: t('My phone'), icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
-  ],
   [t('Phone system')]: [
     { name: 'call-log', title: t('Call log'), icon: 'audit', roles: all, module: () => import('./views/calllog/index.js') },
     { name: 'call-reports', title: t('Call reports'), parent: 'call-log', roles: all, module: () => import('./views/calllog/reports.js') },
-    { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
     { name: 'users', title: t('SIP users'), icon: 'call', roles: ['readonly', 'operator'], module: () => import('./views/users.js') },
-    { name: 'employees', title: t('Employees'), icon: 'people', roles: ['customer'], module: () => import('./views/employees/index.js') },
-    { name: 'users', title: t('Employees'), parent: 'employees', roles: ['customer'], module: () => import('./views/employees/moved.js') },
-    { name: 'people', title: t('Employees'), parent: 'employees', roles: ['customer'], module: () => import('./views/employees/moved.js') },
+    { name: 'employees', title: t('Employees'), icon: 'people', roles: manager, module: () => import('./views/employees/index.js') },
+    { name: 'users', title: t('Employees'), parent: 'employees', roles: manager, module: () => import('./views/employees/moved.js') },
+    { name: 'people', title: t('Employees'), parent: 'employees', roles: manager, module: () => import('./views/employees/moved.js') },
     { name: 'voicemail', title: t('Voice mail'), parent: 'users', roles: all, module: () => import('./views/voicemail.js') },
     { name: 'callbacks', title: t('Callbacks'), parent: 'users', roles: all, module: () => import('./views/callbacks.js') },
     { name: 'office', title: t('Office settings'), parent: 'users', roles: all, module: () => import('./views/office.js') },
@@ -50,7 +35,22 @@ export const pages = Object.entries({
     { name: 'queues', title: t('Wallboard'), parent: 'groups', roles: all, module: () => import('./views/queues.js') },
     { name: 'contacts', title: t('Phone book'), icon: 'book', roles: all, module: () => import('./views/contacts.js') },
     { name: 'blocked', title: t('Blocked callers'), parent: 'contacts', roles: all, module: () => import('./views/blocked.js') },
+    { name: 'switchboard', title: t('Switchboard'), icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
     { name: 'applications', title: t('Applications'), icon: 'application', roles: all, module: () => import('./views/applications.js') },
+  ],
+  [t('Phone')]: [
+    { name: 'my-voicemail', title: t('Voice mail'), icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
+    { name: 'my-calls', title: t('Call history'), icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
+    { name: 'contacts', title: t('Phone book'), icon: 'book', roles: ['user', ...employee], module: () => import('./views/contacts.js') },
+    { name: 'my-forwarding', title: t('Forwarding'), icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
+    { name: 'my-phone', title: t('My phone'), icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
+  ],
+  [t('Conferencing')]: [
+    { name: 'rooms', title: t('Rooms'), icon: 'room', roles: people, module: () => import('./views/rooms.js') },
+    { name: 'conferences', title: t('Conferences'), icon: 'conference', roles: people, module: () => import('./views/conferences.js') },
+    { name: 'recordings', title: t('Recordings'), icon: 'recording', roles: people, module: () => import('./views/recordings.js') },
+    { name: 'transcripts', title: t('Transcripts'), icon: 'transcript', roles: people, module: () => import('./views/transcripts.js') },
+    { name: 'prompts', title: t('Prompts'), icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
   ],
   [t('Business')]: [
     { name: 'customers', title: 'Customers', icon: 'customer', roles: operator, module: () => import('./views/customers/index.js') },
@@ -89,3 +89,13 @@ export const pages = Object.entries({
     { name: 'account', title: t('My account'), icon: 'settings', roles: employee, module: () => import('./views/account.js') },
   ],
 }).flatMap(([group, list]) => list.map(page => ({ ...page, group })));
+
+/** An operator's work begins with conferences, and a company's with its phones. */
+const operatorRank = page => page.group === '' ? 0 : page.group === t('Conferencing') ? 1 : 2;
+
+/** pagesOf returns the pages of a session. A person with a phone also has those of a SIP user, unless its role has one of that name. */
+export function pagesOf({ role, sipUser }) {
+  const own = pages.filter(p => p.roles.includes(role));
+  if (role === 'operator') return own.sort((a, b) => operatorRank(a) - operatorRank(b));
+  return pages.filter(p => own.includes(p) || sipUser && p.roles.includes('user') && !own.some(other => other.name === p.name));
+}

@@ -8,6 +8,7 @@ import { hasPhones, loadPhones, phoneTiles } from './home/phones.js';
 import { setupSteps } from './home/setup.js';
 import { live } from './live.js';
 import { joinButton } from './rooms/join.js';
+import { softphoneLink } from './self/user.js';
 
 const shown = 6;     // conferences of which the page tells who is in
 const most = 8;      // rooms that it has
@@ -36,7 +37,7 @@ export function draw({ states, more, from, rooms, accounts, usage, phones }) {
   const office = phones && hasPhones(phones), onlyMeets = !office && rooms.length > 0, steps = phones && setupSteps(phones);
   const next = rooms.filter(r => r.schedule?.next[0]).map(r => ({ ...r.schedule.next[0], room: r })).sort((a, b) => a.start < b.start ? -1 : 1).slice(0, 5);
   return [
-    head(me.kind === 'person' ? t('Hello, {name}', { name: me.name }) : t('Home'),
+    head(me.kind === 'person' ? t('Hello, {name}', { name: me.name }) : t('Home'), softphoneLink(),
       me.role !== 'readonly' && link('/rooms/new', t('New room'), { class: onlyMeets ? 'button main' : 'button' })),
     source(from),
     office && phoneTiles(phones),

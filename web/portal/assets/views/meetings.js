@@ -12,6 +12,7 @@ import { live } from './live.js';
 import { loadInvitation, sendInvitation } from './rooms/invitation.js';
 import { join, joinButton } from './rooms/join.js';
 import { repeats, tomorrow } from './rooms/times.js';
+import { softphoneLink } from './self/user.js';
 
 /** @typedef {{id: string, name: string, schedule?: {next: {start: string, end: string}[]}}} Room */
 
@@ -29,7 +30,8 @@ export async function load() {
 export function draw({ rooms, running }) {
   const start = (/** @type {Room} */ room) => Date.parse(room.schedule?.next[0]?.start ?? '');
   return [
-    head(t('Meetings'), button(t('Start a meeting'), () => join(personalRoom), { class: 'main' }), button(t('Schedule|verb'), schedule)),
+    head(t('Meetings'), button(t('Start a meeting'), () => join(personalRoom), { class: 'main' }), button(t('Schedule|verb'), schedule),
+      softphoneLink()),
     running.length > 0 && h('section', { key: 'now' }, h('h2', null, t('On now')), h('div', { class: 'cards' }, running.map(live))),
     roomList(t('Upcoming'), rooms.filter(start).sort((a, b) => start(a) - start(b)), t('You have not scheduled a meeting.')),
     roomList(t('Open at any time'), rooms.filter(room => !room.schedule),

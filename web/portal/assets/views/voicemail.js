@@ -45,7 +45,9 @@ export const every = 5000;
  */
 const mailboxPath = (user, ...parts) => path('sip-users', user, 'mailbox', ...parts);
 
-const isOwn = () => me.role === 'user' || Boolean(me.sipUser); // a SIP user sees only its own mailbox
+const isOwn = () => !location.hash.startsWith('#/voicemail') || me.role === 'user'; // on the page of self/
+
+const mayEdit = () => isOwn() || mayChange();
 
 const listing = new Listing(t('Search mailboxes'));
 
@@ -99,13 +101,13 @@ function drawMailbox(box, messages, listeners) {
     panel(t('Settings'), h('ul', { class: 'rows' },
       row('greeting', t('Greeting'), greeting, [
         Boolean(box.greetingSeconds) && playButton(mailboxPath(user, 'greeting'), t('Hear greeting')),
-        mayChange() && button(t('Upload greeting'), () => uploadGreeting(user)),
-        mayChange() && Boolean(box.greetingSeconds)
+        mayEdit() && button(t('Upload greeting'), () => uploadGreeting(user)),
+        mayEdit() && Boolean(box.greetingSeconds)
           && removeButton(t('Remove greeting'), t('Remove greeting?'), mailboxPath(user, 'greeting'), t('Callers hear the default.')),
       ]),
       listeners && row('listeners', t('Listeners'), listeners.join(', ') || t('None. The mailbox is not shared.'),
-        mayChange() && button(t('Share'), () => share(user, listeners))),
-      row('pin', t('PIN'), pin, mayChange() && [
+        mayEdit() && button(t('Share'), () => share(user, listeners))),
+      row('pin', t('PIN'), pin, mayEdit() && [
         button(t('Set PIN'), () => setPIN(user)),
         box.hasPin
           && removeButton(t('Remove PIN'), t('Remove PIN?'), mailboxPath(user, 'pin'), t('The user’s own phones then need none.')),
@@ -136,7 +138,7 @@ function drawMessage(user, message) {
   const detail = [!message.heard && [word(t('New'), 'good'), ', '], span(message.lengthSeconds), ', ', time(message.receivedAt),
     message.text && [h('br', null), h('q', { dir: 'auto' }, message.text)]];
   const mark = (/** @type {boolean} */ heard) => edit(at, { heard });
-  return row(message.id, name ? `${name} (${number})` : number, detail, mayChange() && [
+  return row(message.id, name ? `${name} (${number})` : number, detail, mayEdit() && [
     playButton(at + '/audio', t('Play'), () => mark(true)),
     button(message.heard ? t('Mark as new') : t('Mark as heard'), () => mark(!message.heard)),
     removeButton(t('Delete'), t('Delete?'), at, t('The message cannot be restored.')),

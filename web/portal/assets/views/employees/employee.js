@@ -22,3 +22,6 @@ export const employeePage = name => path('employees', 'show', name);
 
 /** @param {Employee} employee */
 export const isMe = ({ person }) => person !== undefined && person.id === me.personId;
+
+/** @param {string[]} numbers a PBX may have hundreds */
+export const numberList = numbers => numbers.slice(0, 5).join(', ') + (numbers.length > 5 ? ', …' : '');

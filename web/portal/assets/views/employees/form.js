@@ -12,7 +12,7 @@ import { localName } from '../../usernames.js';
 import { accountField } from '../office/frame.js';
 import { showPhoneSettings } from '../office/secrets.js';
 import { extensionField } from '../office/userform.js';
-import { companyPath, isMe } from './employee.js';
+import { companyPath, isMe, numberList } from './employee.js';
 import { removalEffects, roles, sendLink } from './signin.js';
 
 /** @typedef {import('./employee.js').Employee} Employee */
@@ -110,11 +110,13 @@ export async function linkPhone(employee) {
   await editObject(t('Use an existing phone'), [phone, signsInAgain(employee)], {}, values => edit(path('people', employee.id), values));
 }
 
-/** @param {Employee} employee */
-export async function removeEmployee({ id, name, person, sipUser, shared }) {
+/** @type {(employee: Employee, numbers?: string[]) => Promise<boolean>} */
+export async function removeEmployee({ id, name, person, sipUser, shared }, numbers = []) {
   const ofPhone = shared ? t('The phone stays, because a colleague uses it too. Reset its password.')
     : t('The phones and devices stop working, and the voice messages are deleted.');
-  const effects = [sipUser && ofPhone, person && removalEffects].filter(Boolean).join(' ');
+  const ofNumbers = numbers.length > 0 && !shared &&
+    t('Calls to {numbers} are refused until you choose another destination.', { numbers: numberList(numbers) });
+  const effects = [sipUser && ofPhone, ofNumbers, person && removalEffects].filter(Boolean).join(' ');
   if (await removeObject(name, await companyPath('employees', id), effects)) location.hash = '/employees';
   return false;
 }

@@ -1,10 +1,14 @@
 // The page of one employee.
 
-import { get, path } from '../../api.js';
+import { all, get, path } from '../../api.js';
 import { button, h, time } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { facts, head, link, panel } from '../../parts.js';
 import { userCallsPanel } from '../calllog/userpanel.js';
+import { displayName } from '../../usernames.js';
+import { telephone } from '../../words.js';
+import { keptFor } from '../calllog/kept.js';
+import { chooseNumber, mayLead } from '../numbers/lead.js';
 import { createCallLink } from '../office/calllinks.js';
 import { devicesPanel } from '../office/devices.js';
 import { backTo } from '../office/frame.js';
@@ -14,7 +18,7 @@ import {
 } from '../office/userpanels.js';
 import { registrationsPanel } from '../registrations.js';
 import { provider } from '../signin.js';
-import { companyPath, employeePage, isMe } from './employee.js';
+import { companyPath, employeePage, isMe, numberList } from './employee.js';
 import { addExtension, addSignIn, editEmployee, linkPhone, removeEmployee } from './form.js';
 import { disconnect, removeSignIn, resetAuthenticator, roles, sendLink, signInState } from './signin.js';
 
@@ -23,10 +27,16 @@ import { disconnect, removeSignIn, resetAuthenticator, roles, sendLink, signInSt
 /** @typedef {Awaited<ReturnType<typeof loadPhone>>} Phone */
 /** @typedef {{employee: Employee, phone?: Phone, providerName?: string}} Detail */
 
+const maxNumbers = 10_000, keptNumbers = keptFor(60_000);
+let numberChanges = 0;
+
 /** @param {User} user */
 async function loadPhone(user) {
-  const [settings, mailbox] = await Promise.all([loadSettings(user.username), get(path('sip-users', user.username, 'mailbox'))]);
-  return { ...settings, user, mailbox };
+  const [settings, mailbox, numbers] = await Promise.all([loadSettings(user.username), get(path('sip-users', user.username, 'mailbox')),
+    keptNumbers(String(numberChanges), () => all('/numbers', maxNumbers))]);
+  const isOwn = (/** @type {import('../../editor.js').Values} */ { destination: to }) => to?.kind === 'user' && to.id === user.username;
+  const otherNumbers = numbers.filter(n => n.destination && mayLead(n) && !isOwn(n));
+  return { ...settings, user, mailbox, numbers: numbers.filter(isOwn).map(n => telephone(n.number)), otherNumbers };
 }
 
 /** @type {(name: string) => Promise<Detail>} */
@@ -69,9 +79,11 @@ const noPhonePanel = employee => panel(t('Extension and numbers'),
     button(t('Use an existing phone'), () => linkPhone(employee))));
 
 /** @param {Phone} phone */
-const extensionPanel = ({ user }) => panel(t('Extension and numbers'),
-  facts([[t('Extension'), user.extension ?? t('None')], ...callingFacts(user)]),
+const extensionPanel = ({ user, numbers, otherNumbers }) => panel(t('Extension and numbers'),
+  facts([[t('Extension'), user.extension ?? t('None')], [t('Numbers'), numberList(numbers) || t('None')], ...callingFacts(user)]),
   actions(button(t('Phone settings'), () => editUser(user)),
+    otherNumbers.length > 0 && button(t('Lead a number here'),
+      () => chooseNumber(displayName(user), { user: user.username }, otherNumbers).then(() => numberChanges++)),
     button(t('Call link'), () => createCallLink(user, { to: user.username, name: user.name }))));
 
 /** @param {Phone} phone */
@@ -87,7 +99,7 @@ export function drawEmployee(detail) {
   const { employee, phone } = detail;
   return [
     backTo('/employees', t('Employees')),
-    head(employee.name, !isMe(employee) && button(t('Remove'), () => removeEmployee(employee), { class: 'danger' }),
+    head(employee.name, !isMe(employee) && button(t('Remove'), () => removeEmployee(employee, phone?.numbers), { class: 'danger' }),
       button(t('Edit'), () => editEmployee(employee), { class: 'main' })),
     h('p', { class: 'soft employee-summary' }, phone && registration(phone.user), h('span', null, employee.person?.email),
       employee.shared && h('span', null, t('Shares this phone with a colleague'))),

@@ -52,7 +52,7 @@ export class Directory {
     const mailbox = directory.codes['leave-message'];
     /** @type {(user: Values, code: string, text: string) => Entry} */
     const ofUser = ({ username, extension }, code, text) =>
-      ({ value: code + localName(username), aliases: [code + username, code + extension], text, page: path('users', username) });
+      ({ value: code + localName(username), aliases: [code + username, code + extension], text, page: path('users', 'show', username) });
     directory.sections = [
       ...Object.entries(kinds).map(([kind, { plural }]) => ({
         title: plural, kind: 'group',

@@ -61,12 +61,12 @@ export async function chooseDestination(n) {
   if (saved) toast(t('Saved.'));
 }
 
-/** @type {(group: Values, numbers: Values[]) => Promise<unknown>} */
-function chooseNumber(group, numbers) {
+/** @type {(target: string, destination: Values, numbers: Values[]) => Promise<unknown>} */
+export function chooseNumber(target, destination, numbers) {
   const label = (/** @type {Values} */ { number, destination: { name } }) =>
     name ? t('{number}, now to {name}', { number: telephone(number), name }) : telephone(number);
-  return editObject(t('Lead a number to {name}', { name: group.name }), [select(t('Number'), 'id', numbers.map(n => [n.id, label(n)]))],
-    numbers.find(n => n.destination.kind === 'none') ?? {}, ({ id }) => put(path('numbers', id, 'destination'), { group: group.id }));
+  return editObject(t('Lead a number to {name}', { name: target }), [select(t('Number'), 'id', numbers.map(n => [n.id, label(n)]))],
+    numbers.find(n => n.destination.kind === 'none') ?? {}, ({ id }) => put(path('numbers', id, 'destination'), destination));
 }
 
 /**
@@ -78,7 +78,8 @@ function chooseNumber(group, numbers) {
 export function numbersPanel(group, numbers, changed) {
   const here = numbers.filter(n => n.groupId === group.id);
   const others = numbers.filter(n => mayLead(n) && n.destination && n.groupId !== group.id);
-  return actionPanel(t('Numbers'), others.length > 0 ? button(t('Lead a number here'), () => chooseNumber(group, others).then(changed))
+  const lead = () => chooseNumber(group.name, { group: group.id }, others).then(changed);
+  return actionPanel(t('Numbers'), others.length > 0 ? button(t('Lead a number here'), lead)
     : link('/numbers', t('All numbers')),
   h('p', { class: here.length === 0 && 'soft' }, here.map(n => telephone(n.number)).join(', ') || t('No number leads here directly.')));
 }
