@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/custody"
@@ -13,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/overload"
+	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/server/clustering"
 	"github.com/conclave-voice/conclave/server/component"
 	"github.com/conclave-voice/conclave/sites"
@@ -58,7 +60,9 @@ func (n *Node) serveCluster(context.Context) error {
 	n.cluster.SharePhones(phonerpc.PhonesOf(n.calls))
 	n.cluster.Carriers().Join(n.carrierTracker.Trends, n.carrierTracker.AnswerRatios)
 	n.cluster.ShareCalls(n.control, orders)
-	n.recordings.Serve(orders)
+	n.recordings.Serve(orders.WithSIPUsers(auth.SIPUsers{
+		Directory: n.storage.Reader, Realm: n.config.Calls.Realm, Keys: n.links, SignOuts: websession.NewSignOuts(n.office.State),
+	}))
 	n.cluster.ShareClients(n.integrations.Clients)
 	n.cluster.ShareEvents(n.integrations.Events)
 	n.captures.Join(n.cluster.Captures())

@@ -70,13 +70,15 @@ var portalModules = map[string]string{
 	"views/accounts/prices.js": "list-prices",
 
 	"views/film.js":           "get-film make-film download-film download-film-captions",
+	"views/callrecordings.js": "list-user-recordings get-user-recording download-user-recording",
 	"views/recordinglinks.js": "make-recording-link list-recording-links revoke-recording-link",
 
 	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 
-	"views/switchboard": "list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call",
-	"views/users.js":    "list-sip-users get-sip-user list-unknown-registrations",
+	"views/switchboard": `list-live-calls list-presence make-call answer-call end-call hold-call mute-call transfer-call deflect-call park-call
+		record-phone-call`,
+	"views/users.js": "list-sip-users get-sip-user list-unknown-registrations",
 	"views/office*": `get-office edit-office add-sip-user edit-sip-user remove-sip-user reset-sip-password make-call-link
 		list-call-links revoke-call-link revoke-call-links list-user-devices add-device edit-device reset-device remove-device
 		get-speed-dials edit-speed-dials list-registrations`,

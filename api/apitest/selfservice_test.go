@@ -35,7 +35,9 @@ func (f *fixture) signInBob() *tab {
 func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.signInBob()
+	f.recordCallOf("bob")
 	open := []string{ // in an order in which they succeed
+		"list-user-recordings", "get-user-recording", "download-user-recording",
 		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "list-user-call-log", "list-contacts",
 		"get-mailbox", "list-voice-messages", "download-voice-message",
 		"edit-voice-message", "remove-voice-message", "put-mailbox-pin", "remove-mailbox-pin", "add-greeting", "download-greeting",

@@ -212,6 +212,18 @@ func (c SIPUsers) resume(ctx context.Context, secret string, now time.Time) (Cal
 	return caller, nil
 }
 
+// UserOfSession returns the customer and the store.SIPUser.Key of a SIP user's or an employee's session. For any other the key is empty.
+func (c SIPUsers) UserOfSession(ctx context.Context, tokens TokenFinder, now time.Time, secret string) (store.CustomerID, string, error) {
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
+	defer cancel()
+	if strings.HasPrefix(secret, userPrefix) {
+		who, err := c.resume(ctx, secret, now)
+		return who.Scope.CustomerID, string(who.Token), err
+	}
+	who, err := VerifyToken(ctx, tokens, now, secret)
+	return who.Scope.CustomerID, who.userKey, err
+}
+
 func (u sipUser) caller(secret string, until time.Time) Caller {
 	return Caller{Name: u.Username, Token: store.TokenID(u.Key()), Role: RoleUser, SIPUser: u.Username, Secret: secret,
 		Scope: store.Scope{CustomerID: u.customer, AccountID: u.AccountID}, Since: until.Add(-UserSessionLifetime), Until: until}

@@ -38,6 +38,7 @@ type RemoteCommands struct {
 	store TokenStore
 	rooms Rooms
 	links store.RecordingLinks // may be nil
+	users *auth.SIPUsers       // may be nil
 	clock clockwork.Clock
 }
 
@@ -101,8 +102,32 @@ func (o *RemoteCommands) WithLinks(links store.RecordingLinks) *RemoteCommands {
 	return &wider
 }
 
+// WithSIPUsers returns a copy whose MayHear also accepts the session of a user who took part in the recorded call.
+func (o *RemoteCommands) WithSIPUsers(users auth.SIPUsers) *RemoteCommands {
+	wider := *o
+	wider.users = &users
+	return &wider
+}
+
+// tookPart reports whether the request's sender is a party of a recorded call, and returns the scope that has the recording.
+func (o *RemoteCommands) tookPart(ctx context.Context, id store.RecordingID) (store.Scope, bool) {
+	if o.users == nil {
+		return store.Scope{}, false
+	}
+	customer, key, err := o.users.UserOfSession(ctx, o.store, o.clock.Now(), rpc.TokenOf(ctx))
+	if err != nil || key == "" {
+		return store.Scope{}, false
+	}
+	scope := store.Scope{CustomerID: customer}
+	r, _, err := o.store.Recording(ctx, scope, id)
+	return scope, err == nil && slices.Contains(r.Users[:], key)
+}
+
 // listener returns the scope of a user or a link that asks for a recording.
 func (o *RemoteCommands) listener(ctx context.Context, id store.RecordingID) (store.Scope, error) {
+	if scope, is := o.tookPart(ctx, id); is {
+		return scope, nil
+	}
 	secret := rpc.TokenOf(ctx)
 	if o.links == nil || !strings.HasPrefix(secret, LinkSecretPrefix) {
 		who, err := o.who(ctx, auth.Manager)

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -28,7 +29,7 @@ func (g RecordingGate) Check(ctx context.Context, customer store.CustomerID) err
 	}
 	o, err := g.Offices.Office(ctx, customer)
 	if errors.Is(err, store.ErrNotFound) || err == nil && !o.Recording.Allowed {
-		return problem.New(http.StatusConflict, "%s", rights.ErrRecordingNotAllowed)
+		return refusal.Mark(problem.New(http.StatusConflict, "%s", rights.ErrRecordingNotAllowed), "recordCalls", "recording-not-allowed")
 	}
 	return err
 }

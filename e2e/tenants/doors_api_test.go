@@ -149,6 +149,8 @@ var apiDoors = []door{
 	{"listen to a call", "record-call streams-call stop-call-streams", programsFree, func(s *scene) {
 		s.commandsCaller(`POST /calls/ID/record {"on":true}`, `POST /calls/ID/streams {"url":"ws://`+s.receiver()+`/"}`, `DELETE /calls/ID/streams `)
 	}},
+	{"record its own phone", "record-phone-call", "free free free free 403 403 free free 403", func(s *scene) { s.recordsPhoneOf(s.rita) }},
+	{"record a colleague's phone", "record-phone-call", "free free free 409 403 403 403 403 403", func(s *scene) { s.recordsPhoneOf(s.bob) }},
 	{"command as a jambonz client", "jambonz-command-call jambonz-update-call jambonz-end-call", programsFree, func(s *scene) {
 		path := " /Accounts/" + s.account + "/Calls/ID "
 		s.commandsCaller("POST"+path+`{"mute_status":"mute"}`, "PUT"+path+`{"mute_status":"unmute"}`, "DELETE"+path)

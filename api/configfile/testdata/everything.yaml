@@ -159,6 +159,7 @@ customers:
         number: "+49895550201"
         extension: "0301"
         pickup-group: sales
+        record-calls: always
         voice-mail: "on"
         email: alice@example.net
         mailbox-listeners: [bob]
@@ -214,10 +215,15 @@ customers:
         wrap-up-seconds: 10
         announce-position: true
         fallback-without-agents: true
+        record-calls: true
         callback: true
     office:
       voice-mail: true
       intercom: true
+      recording:
+        allowed: true
+        announce: false
+        retention-days: 90
       ring-seconds: 17
       park-seconds: 77
       codes: {park: "*33", redial: "off"}

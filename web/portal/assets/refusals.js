@@ -78,6 +78,7 @@ export const refusals = {
   'too-many-calls': () => t('These are too many calls for one file. Choose a shorter period.'),
 
   // Call recording
+  'recording-not-allowed': () => t('Your provider has not allowed call recording yet. Ask them to turn it on.'),
 
   // Phone book and blocked callers
   'contact-number': () => t('Enter a phone number, a mobile number, or both.'),

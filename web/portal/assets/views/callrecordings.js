@@ -4,6 +4,7 @@ import { get, me, path } from '../api.js';
 import { h, button, time } from '../dom.js';
 import { dialog } from '../dialogs.js';
 import { t } from '../i18n.js';
+import { query } from '../listing.js';
 import { fileName, nameOf, source } from './player.js';
 
 /**
@@ -31,7 +32,7 @@ export async function loadCallRecordings(calls, username) {
   const found = new Map(), unique = [...new Set(calls)].filter(Boolean);
   for (let i = 0; i < unique.length && me.role !== 'readonly'; i += callsAtOnce) {
     const call = unique.slice(i, i + callsAtOnce).join(',');
-    const { items } = await get(listPath(username), { call, limit: 1000 }).catch(() => ({ items: [] }));
+    const { items } = await get(listPath(username) + query({ call, limit: '1000' })).catch(() => ({ items: [] }));
     for (const r of items) found.set(r.callId, [...found.get(r.callId) ?? [], r]);
   }
   return found;

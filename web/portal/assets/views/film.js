@@ -2,6 +2,7 @@
 
 import { get, path, request, token } from '../api.js';
 import { h } from '../dom.js';
+import { t } from '../i18n.js';
 import { save } from '../parts.js';
 
 /** @typedef {{id: string, roomName: string, startedAt: string}} Recording */
@@ -22,18 +23,19 @@ export const getFilm = r => get(pathOf(r));
  * @returns {Promise<Film | undefined>}
  */
 export async function awaitFilm(r, note) {
-  const progress = h('progress', { max: 100, 'aria-label': 'Progress' });
+  const progress = h('progress', { max: 100, 'aria-label': t('Progress') });
   for (let film = await getFilm(r); note.isConnected; film = await getFilm(r)) {
     if (film.state === 'absent') film = await (await request('POST', pathOf(r))).json();
     if (film.state === 'ready') {
-      note.textContent = film.missingSegments ? 'A part of this recording is missing until the server that recorded it is back.' : '';
+      note.textContent = film.missingSegments ? t('A part of this recording is missing until the server that recorded it is back.') : '';
       return film;
     }
     if (film.detail) {
-      note.textContent = `This recording is not available as one file: ${film.detail}. You can play or download its separate tracks.`;
+      note.textContent = t('This recording is not available as one file: {detail}.', { detail: film.detail }) + ' ' +
+        t('You can play or download its separate tracks.');
       break;
     }
-    if (!progress.isConnected) note.replaceChildren('Preparing the recording as one file. You can come back later. ', progress);
+    if (!progress.isConnected) note.replaceChildren(t('Preparing the recording as one file. You can come back later.'), ' ', progress);
     progress.value = film.percent ?? 0;
     await new Promise(resolve => { setTimeout(resolve, pollInterval); });
   }
@@ -47,11 +49,11 @@ export async function awaitFilm(r, note) {
  * @returns {Promise<HTMLVideoElement>}
  */
 export async function filmPlayer(r, film, resolve) {
-  const src = await resolve(pathOf(r, 'file'));
-  const video = h('video', { class: 'film', controls: true, playsinline: true, src, 'aria-label': `Recording of ${r.roomName}` },
-    film.captions && h('track', { kind: 'captions', label: 'Captions', default: true, src: await resolve(pathOf(r, 'captions')) }));
+  const src = await resolve(pathOf(r, 'file')), label = t('Recording of {name}', { name: r.roomName });
+  const video = h('video', { class: 'film', controls: true, playsinline: true, src, 'aria-label': label },
+    film.captions && h('track', { kind: 'captions', label: t('Captions'), default: true, src: await resolve(pathOf(r, 'captions')) }));
   video.onloadedmetadata = () => video.classList.toggle('sound', video.videoWidth === 0);
-  video.onerror = () => video.replaceWith(h('p', { class: 'bad' }, 'The recording is unavailable, or this browser cannot play it.'));
+  video.onerror = () => video.replaceWith(h('p', { class: 'bad' }, t('The recording is unavailable, or this browser cannot play it.')));
   return video;
 }
 

@@ -3,7 +3,7 @@
 import { get, request, remove, token, me, path } from '../api.js';
 import { h, button, time } from '../dom.js';
 import { save } from '../parts.js';
-import { since, span } from '../words.js';
+import { since, span, telephone } from '../words.js';
 import { ask, toast } from '../dialogs.js';
 import { t } from '../i18n.js';
 import { awaitFilm, filmPlayer, getFilm, saveFilm } from './film.js';
@@ -15,10 +15,12 @@ const audio = (recording, segment) => path('recordings', recording.id, 'segments
 /** source is where the browser gets the audio. It sends a cookie by itself, but no token. */
 export const source = async url => token.get() ? URL.createObjectURL(await (await request('GET', url)).blob()) : '/api/v1' + url;
 
+const party = name => name === 'anonymous' ? t('Number withheld') : telephone(name);
+
 /** nameOf is a recording's room, or the parties of its call, which the API joins in English. */
 export function nameOf(r) {
   const [caller, callee, ...more] = r.callId ? r.roomName.split(' to ') : [];
-  return callee && !more.length ? t('{caller} to {callee}', { caller, callee }) : r.roomName;
+  return callee && !more.length ? t('Call from {caller} to {callee}', { caller: party(caller), callee: party(callee) }) : r.roomName;
 }
 
 /** fileName is that of a segment's download, without an extension. */
@@ -28,12 +30,12 @@ export const fileName = (r, s, segments) =>
 async function play(r, box) {
   const { segments } = await get(path('recordings', r.id));
   const players = await Promise.all(segments.map(async (s, i) => h('figure', null,
-    segments.length > 1 && h('figcaption', null, `Part ${i + 1}, ${span(s.lengthSeconds)}`),
-    h('audio', { controls: true, src: await source(audio(r, s)), 'aria-label': `Recording of ${r.roomName}` }))));
+    segments.length > 1 && h('figcaption', null, t('Part {number}, {length}', { number: i + 1, length: span(s.lengthSeconds) })),
+    h('audio', { controls: true, src: await source(audio(r, s)), 'aria-label': t('Recording of {name}', { name: nameOf(r) }) }))));
   box.replaceChildren(...players);
   players[0]?.querySelector('audio').play().catch(() => {}); // browsers may want another click
   for (const [i, s] of segments.entries()) {
-    if (s.detail) players[i].append(h('p', { class: 'warn' }, `Recording problem: ${s.detail}.`));
+    if (s.detail) players[i].append(h('p', { class: 'warn' }, t('Recording problem: {detail}.', { detail: s.detail })));
     addPictures(players[i].querySelector('audio'), await listVideos(r, s), source);
   }
   return false;
@@ -63,7 +65,7 @@ function frame(r, box) {
   if (stage.isConnected) box.firstChild.replaceWith(note);
   else {
     box.replaceChildren(note, stage, h('div', { class: 'actions' },
-      button('Play tracks', () => play(r, frame(r, box).stage)), button('Download tracks', () => download(r))));
+      button(t('Play tracks'), () => play(r, frame(r, box).stage)), button(t('Download tracks'), () => download(r))));
   }
   return { note, stage };
 }
@@ -86,17 +88,19 @@ async function downloadWhole(r, box) {
 const boxOf = event => event.target.closest('li').querySelector('.player');
 
 async function drop(r) {
-  if (!await ask('Remove this recording?', `Nobody can play the recording of ${r.roomName} any more. This cannot be undone.`, 'Remove', true)) return false;
+  const consequence = t('Nobody can play the recording of {name} any more. This cannot be undone.', { name: nameOf(r) });
+  if (!await ask(t('Remove this recording?'), consequence, t('Remove'), true)) return false;
   await remove(path('recordings', r.id));
-  toast('Removed the recording.');
+  toast(t('Removed the recording.'));
 }
 
 /** recordings is a list of recordings; withRoom names the room of each. */
 export const recordings = (list, withRoom) => h('ul', { class: 'rows' }, list.map(r => h('li', { key: r.id, class: 'recording' },
-  h('div', null, withRoom && h('strong', null, r.roomName), h('span', null, time(r.startedAt), ', ', r.stoppedAt ? since(r.startedAt, r.stoppedAt) : h('span', { class: 'on' }, 'in progress'))),
+  h('div', null, withRoom && h('strong', null, nameOf(r)),
+    h('span', null, time(r.startedAt), ', ', r.stoppedAt ? since(r.startedAt, r.stoppedAt) : h('span', { class: 'on' }, t('in progress')))),
   me.role !== 'readonly' && h('div', { class: 'actions' },
-    button('Play', event => playWhole(r, boxOf(event)), { class: 'main' }),
-    button('Download', event => downloadWhole(r, boxOf(event))),
-    r.stoppedAt && button('Share', () => share(r)),
-    r.stoppedAt && button('Remove', () => drop(r))),
+    button(t('Play'), event => playWhole(r, boxOf(event)), { class: 'main' }),
+    button(t('Download'), event => downloadWhole(r, boxOf(event))),
+    r.stoppedAt && button(t('Share'), () => share(r)),
+    r.stoppedAt && button(t('Remove'), () => drop(r))),
   h('div', { class: 'player', own: true }))));

@@ -2,6 +2,7 @@
 
 import { get, path } from '../api.js';
 import { h, button } from '../dom.js';
+import { t } from '../i18n.js';
 import { telephone } from '../words.js';
 
 /**
@@ -35,7 +36,10 @@ export async function listVideos(recording, segment) {
 }
 
 /** @param {RecordedVideo} v */
-export const titleOf = v => (v.name ? telephone(v.name) : 'Participant') + (v.kind === 'screen' ? ', screen' : '');
+export const titleOf = v => {
+  const name = v.name ? telephone(v.name) : t('Participant');
+  return v.kind === 'screen' ? t('{name}, screen', { name }) : name;
+};
 
 class Picture {
   /** @type {Promise<string> | undefined} */
@@ -56,7 +60,7 @@ class Picture {
     this.problem = h('span', { class: 'bad', hidden: true }, ' This video is unavailable, or this browser cannot play it.');
     this.video.onerror = () => { this.problem.hidden = false; };
     this.figure = h('figure', { class: file.kind, hidden: true }, this.video, h('figcaption', null, titleOf(file), this.problem));
-    this.chooser = button(`Show ${titleOf(file)}`, () => { choose(); return false; }, { hidden: true });
+    this.chooser = button(t('Show {name}', { name: titleOf(file) }), () => { choose(); return false; }, { hidden: true });
   }
 
   /** @param {number} time in the audio */
@@ -113,7 +117,7 @@ export function addPictures(audio, files, resolve) {
     picture.video.onloadedmetadata = picture.video.onseeked = update;
     return picture;
   });
-  const nobody = h('p', null, 'No camera is on at this point.');
+  const nobody = h('p', null, t('No camera is on at this point.'));
   const stage = h('div', { class: 'pictures' }, pictures.map(p => p.figure), nobody);
   audio.before(stage);
   audio.after(h('div', { class: 'actions' }, pictures.map(p => p.chooser)));

@@ -3,6 +3,7 @@
 import { all, path, post, remove } from '../api.js';
 import { dialog } from '../dialogs.js';
 import { button, h, table, time } from '../dom.js';
+import { t } from '../i18n.js';
 import { choice } from '../forms.js';
 import { day } from '../words.js';
 import { getFilm } from './film.js';
@@ -10,18 +11,18 @@ import { showOnce } from './office/secrets.js';
 
 /** @typedef {{id: string, createdAt: string, until: string, url?: string, path?: string}} Link */
 
-const lifetimes = [1, 7, 30, 90, 360].map(days => [String(days), days === 1 ? '1 day' : `${days} days`]);
+const lifetimes = [1, 7, 30, 90, 360].map(days => [String(days), t('{count} days', { count: days })]);
 const dayLength = 864e5; // ms
 
 /** @type {(links: string, box: HTMLElement) => Promise<false>} */
 async function list(links, box) {
   /** @type {import('../listing.js').Column<Link>[]} */
   const columns = [
-    ['Created', l => time(l.createdAt)],
-    ['Expires', l => day(l.until)],
-    ['', l => h('div', { class: 'actions end' }, button('Revoke', () => remove(links + path(l.id)).then(() => list(links, box))))],
+    [t('Created'), l => time(l.createdAt)],
+    [t('Expires'), l => day(l.until)],
+    ['', l => h('div', { class: 'actions end' }, button(t('Revoke'), () => remove(links + path(l.id)).then(() => list(links, box))))],
   ];
-  box.replaceChildren(table('', columns, await all(links), 'This recording has no links.'));
+  box.replaceChildren(table('', columns, await all(links), t('This recording has no links.')));
   return false;
 }
 
@@ -35,15 +36,15 @@ export async function share(r) {
   const create = async (/** @type {FormData} */ form) => {
     made = await post(links, { until: new Date(Date.now() + Number(form.get('days')) * dayLength).toISOString() });
   };
-  await dialog(`Share the recording of ${r.roomName}`, [
-    h('p', null, 'Anyone with a link can watch and download it, without signing in.'),
-    film.state === 'unavailable' && h('p', { class: 'bad' }, `No link can be created: ${film.detail}.`),
-    choice('A new link expires after', 'days', '7', lifetimes),
+  await dialog(t('Share the recording of {name}', { name: r.roomName }), [
+    h('p', null, t('Anyone with a link can watch and download it, without signing in.')),
+    film.state === 'unavailable' && h('p', { class: 'bad' }, t('No link can be created: {detail}.', { detail: film.detail })),
+    choice(t('A new link expires after'), 'days', '7', lifetimes),
     existing,
-  ], 'Create link', false, create);
+  ], t('Create link'), false, create);
   if (made) {
-    await showOnce('Link to the recording', `It works until ${day(made.until)}. Copy it now: it is shown only once.`,
-      [['Link', made.url ?? location.origin + made.path]]);
+    await showOnce(t('Link to the recording'), t('It works until {day}. Copy it now: it is shown only once.', { day: day(made.until) }),
+      [[t('Link'), made.url ?? location.origin + made.path]]);
   }
   return false;
 }

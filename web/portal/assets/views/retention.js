@@ -4,6 +4,7 @@ import { all, edit, get, me, path } from '../api.js';
 import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h, table } from '../dom.js';
+import { t } from '../i18n.js';
 import { editObject, picker } from '../editor.js';
 import { field } from '../forms.js';
 import { facts, head, link, panel } from '../parts.js';
@@ -18,7 +19,7 @@ export const every = 0;
 
 const forever = -1;
 const mostDays = 36500;
-const kinds = tables.retention.filter(i => i.section === 'periods').map(i => [i.label, i.path]);
+const kinds = tables.retention.filter(i => i.section === 'periods').map(i => [t(i.label), i.path]);
 
 /** @param {string} [customer] */
 const address = customer => customer ? path('customers', customer, 'retention') : '/retention';
@@ -41,26 +42,28 @@ export async function load(_of, customer) {
  */
 function describe(retention, name, unit = 'day') {
   const n = retention.effective[name];
-  return (n === forever ? 'forever' : `${n.toLocaleString()} ${unit}${n === 1 ? '' : 's'}`) + (retention[name] ? '' : ' (default)');
+  const amount = unit === 'day' ? t('{count} days', { count: n }) : `${n.toLocaleString()} ${unit}${n === 1 ? '' : 's'}`;
+  const length = n === forever ? t('forever') : amount;
+  return retention[name] ? length : t('{period} (default)', { period: length });
 }
 
 /** @param {number} days */
 const describeProtection = days => days
-  ? `A customer’s erasure reaches usage records and traces ${days} day${days === 1 ? '' : 's'} after the call, unless they expire earlier.`
-  : 'None: a customer’s erasure reaches usage records and traces at once.';
+  ? t('A customer’s erasure reaches usage records and traces {count} days after the call, unless they expire earlier.', { count: days })
+  : t('None: a customer’s erasure reaches usage records and traces at once.');
 
 /** @param {Data} data */
 export function draw({ own, customers, holds }) {
   const operator = me.role === 'operator';
   return [
-    head(operator && own.customerId ? `Retention of ${own.customerName}` : 'Retention',
+    head(operator && own.customerId ? `Retention of ${own.customerName}` : t('Retention'),
       operator && (own.customerId ? link('/retention', 'Defaults', { class: 'button' }) : button('A customer’s periods', chooseCustomer)),
       holds && button('New hold', addHold),
       operator && button('Edit periods', () => editPeriods(own), { class: 'main' })),
-    h('p', { class: 'soft' }, 'Calls with their traces, past conferences and voice mail are deleted after their periods. ',
-      'Usage records lose their numbers and names, and keep their amounts.', !operator && ' Your provider sets the periods.'),
-    panel(own.customerId ? 'Periods' : 'Default periods', facts(kinds.map(([label, name]) => [label, describe(own, name)]))),
-    panel('Protection period', h('p', null, describeProtection(own.effective.protectionDays))),
+    h('p', { class: 'soft' }, t('Calls with their traces, past conferences and voice mail are deleted after their periods.'), ' ',
+      t('Usage records lose their numbers and names, and keep their amounts.'), !operator && [' ', t('Your provider sets the periods.')]),
+    panel(own.customerId ? t('Periods') : 'Default periods', facts(kinds.map(([label, name]) => [label, describe(own, name)]))),
+    panel(t('Protection period'), h('p', null, describeProtection(own.effective.protectionDays))),
     holds && drawHolds(holds),
     customers && panel('Unauthorized requests',
       facts([['Kept for', describe(own, 'unauthorizedDays')], ['At most', describe(own, 'maxUnauthorized', 'request')]])),

@@ -3,6 +3,8 @@
 import { get, me, path, remove, request } from '../api.js';
 import { ask, toast } from '../dialogs.js';
 import { button, h, table, time } from '../dom.js';
+import { t } from '../i18n.js';
+import { locale } from '../language.js';
 import { Listing } from '../listing.js';
 import { head, link, save } from '../parts.js';
 import { since, telephone } from '../words.js';
@@ -18,7 +20,7 @@ import { since, telephone } from '../words.js';
  * @typedef {import('../listing.js').Page<T>} Page
  */
 
-const listing = new Listing('transcripts'), lines = new Listing('lines');
+const listing = new Listing(t('Search transcripts')), lines = new Listing(t('Search lines'));
 
 export const every = 0; // each reading of the lines is audited
 
@@ -34,52 +36,53 @@ export async function load(id) {
 
 /** @param {Data} data */
 export const draw = data => 'transcript' in data ? drawLines(data.transcript, data.page) : [
-  head('Transcripts'),
-  listing.draw(data.page, columns, 'There are no transcripts. Start captions on the page of a conference, or on its meeting page.'),
+  head(t('Transcripts')),
+  listing.draw(data.page, columns, t('There are no transcripts. Start captions on the page of a conference, or on its meeting page.')),
 ];
 
 /** @type {import('../listing.js').Column<Transcript>[]} */
 const columns = [
-  ['Room', t => me.role === 'readonly' ? t.roomName : link(path('transcripts', t.id), t.roomName)],
-  ['Started', t => time(t.startedAt)],
-  ['Duration', t => since(t.startedAt, t.endedAt)],
-  ['Language', t => t.language],
+  [t('Room'), item => me.role === 'readonly' ? item.roomName : link(path('transcripts', item.id), item.roomName)],
+  [t('Started'), item => time(item.startedAt)],
+  [t('Duration'), item => since(item.startedAt, item.endedAt)],
+  [t('Language'), item => item.language],
 ];
 
 /** @param {Transcript[]} list of one conference */
 export const transcripts = list => table('', columns, list, '');
 
 /**
- * @param {Transcript} t
+ * @param {Transcript} item
  * @param {Page<Line>} page
  */
-const drawLines = (t, page) => [
-  head(`Transcript of ${t.roomName}`, [
-    button('Download text', () => download(t, 'txt')), button('Download WebVTT', () => download(t, 'vtt')), button('Remove', () => drop(t)),
+const drawLines = (item, page) => [
+  head(t('Transcript of {name}', { name: item.roomName }), [
+    button(t('Download text'), () => download(item, 'txt')), button(t('Download WebVTT'), () => download(item, 'vtt')),
+    button(t('Remove'), () => drop(item)),
   ]),
-  h('p', { class: 'soft' }, time(t.startedAt), '. The text is automatic, and may have mistakes.'),
+  h('p', { class: 'soft' }, time(item.startedAt), '. ', t('The text is automatic, and may have mistakes.')),
   lines.draw(page, [
-    ['Time', l => h('time', { datetime: l.startedAt }, new Date(l.startedAt).toLocaleTimeString())],
-    ['Speaker', l => telephone(l.speaker)],
-    ['Text', l => h('span', { dir: 'auto' }, l.text)],
-  ], 'Nothing was recognized.'),
+    [t('Time'), l => h('time', { datetime: l.startedAt }, new Date(l.startedAt).toLocaleTimeString(locale()))],
+    [t('Speaker'), l => telephone(l.speaker)],
+    [t('Text'), l => h('span', { dir: 'auto' }, l.text)],
+  ], t('Nothing was recognized.')),
 ];
 
 /**
- * @param {Transcript} t
+ * @param {Transcript} item
  * @param {'txt' | 'vtt'} format
  */
-async function download(t, format) {
-  const response = await request('GET', `${path('transcripts', t.id, 'file')}?format=${format}`);
-  save(await response.blob(), `${t.roomName} ${t.startedAt.slice(0, 16).replace(':', '.')}.${format}`);
+async function download(item, format) {
+  const response = await request('GET', `${path('transcripts', item.id, 'file')}?format=${format}`);
+  save(await response.blob(), `${item.roomName} ${item.startedAt.slice(0, 16).replace(':', '.')}.${format}`);
   return false;
 }
 
-/** @param {Transcript} t */
-async function drop(t) {
-  if (!await ask('Remove this transcript?', 'Nobody can read it any more. This cannot be undone.', 'Remove', true)) return false;
-  await remove(path('transcripts', t.id));
-  toast('Removed the transcript.');
+/** @param {Transcript} item */
+async function drop(item) {
+  if (!await ask(t('Remove this transcript?'), t('Nobody can read it any more. This cannot be undone.'), t('Remove'), true)) return false;
+  await remove(path('transcripts', item.id));
+  toast(t('Removed the transcript.'));
   location.hash = '#/transcripts';
   return false;
 }

@@ -3,6 +3,7 @@
 import { get, me, path, post, remove } from '../../api.js';
 import { ask, toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { picker } from '../../editor.js';
 import { link } from '../../parts.js';
 
@@ -11,8 +12,8 @@ import { link } from '../../parts.js';
 export const isOperator = () => me.role === 'operator';
 
 /** @param {string} current the name of the page */
-export const tabs = current => h('nav', { class: 'views', 'aria-label': 'Lists' },
-  [...isOperator() ? [['customers', 'Customers']] : [], ['accounts', 'Accounts'], ['numbers', 'Numbers']]
+export const tabs = current => h('nav', { class: 'views', 'aria-label': t('Lists') },
+  [...isOperator() ? [['customers', 'Customers']] : [], ['accounts', t('Accounts')], ['numbers', t('Numbers')]]
     .map(([name, title]) => link(path(name), title, { 'aria-current': name === current && 'page' })));
 
 /**

@@ -13,6 +13,7 @@ import { accountColumns } from '../accounts/columns.js';
 import { addAccount } from '../accounts/forms.js';
 import { numberColumns } from '../numbers/columns.js';
 import { addNumber } from '../numbers/form.js';
+import { loadSettings, settingsPanel } from '../recordingsettings.js';
 import { blockButton } from './blocks.js';
 import { actionPanel, breadcrumbs, removeRestorable, restore } from './common.js';
 
@@ -20,8 +21,8 @@ import { actionPanel, breadcrumbs, removeRestorable, restore } from './common.js
 
 export const fields = inputsOf('customers').section('settings');
 
-const accounts = new Listing('accounts');
-const numbers = new Listing('numbers');
+const accounts = new Listing('Search accounts');
+const numbers = new Listing('Search numbers');
 
 /** The pages that show one customer's objects at #/PAGE/of/ID. */
 const related = ['rooms', 'users', 'groups', 'applications', 'callbacks', 'people', 'webhooks', 'usage', 'statements', 'branding',
@@ -31,11 +32,11 @@ const related = ['rooms', 'users', 'groups', 'applications', 'callbacks', 'peopl
 export async function load(idOrName) {
   const customer = await get(path('customers', idOrName)), filters = { customer: customer.id };
   const [accountPage, numberPage] = await Promise.all([accounts.load('/accounts', filters), numbers.load('/numbers', filters)]);
-  return { customer, accountPage, numberPage };
+  return { customer, accountPage, numberPage, office: await loadSettings(customer.id) };
 }
 
 /** @param {Awaited<ReturnType<typeof load>>} data */
-export function draw({ customer, accountPage, numberPage }) {
+export function draw({ customer, accountPage, numberPage, office }) {
   const trail = breadcrumbs(['/customers', 'Customers']);
   if (customer.removedAt) {
     return [trail, head(customer.name, button('Restore', () => restore('customers', customer), { class: 'main' })),
@@ -53,6 +54,7 @@ export function draw({ customer, accountPage, numberPage }) {
       accounts.draw(accountPage, accountColumns(false), 'An account holds the balance that pays for rooms and calls. Add one first.')),
     actionPanel('Access numbers', button('New number', () => addNumber(customer)),
       numbers.draw(numberPage, numberColumns(false), 'Callers dial an access number to reach rooms, phones or an application.')),
+    settingsPanel(office),
   ];
 }
 

@@ -15,7 +15,7 @@ import * as customer from './customer.js';
 export const every = 0;
 export const open = addOnOpen('customers', add);
 
-const listing = new Listing('customers');
+const listing = new Listing('Search customers');
 
 /** Bookmarks of #/customers/LIST and #/customers/LIST/of/NAME lead to these pages. */
 const moved = new Map([['customers', 'customers'], ['accounts', 'accounts'], ['numbers', 'numbers'], ['sip-users', 'users'],

@@ -2,6 +2,7 @@
 
 import { isEmployee } from '../../api.js';
 import { button, h } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { ask, dialog, toast } from '../../dialogs.js';
 import { field } from '../../forms.js';
 import { newKey } from '../../socket.js';
@@ -32,20 +33,25 @@ export class Commands {
   toggleMute(call) { return this.#control('mute-call', call, { on: !call.muted }); }
 
   /** @param {Call} call */
+  toggleRecording(call) { return this.#control('record-phone-call', call, { on: !call.recording }); }
+
+  /** @param {Call} call */
   async park(call) {
     const { slot } = await this.#control('park-call', call, {});
-    toast(`Parked ${partyOf(this.#board, call)} in slot ${slot}.`);
+    toast(t('Parked {name} in slot {slot}.', { name: partyOf(this.#board, call), slot }));
   }
 
   /** @param {Call} call */
   transfer(call) {
-    return this.#pickTarget(`Transfer ${partyOf(this.#board, call)}`, 'Transfer', to => this.#control('transfer-call', call, to));
+    const title = t('Transfer {name}', { name: partyOf(this.#board, call) });
+    return this.#pickTarget(title, t('Transfer'), to => this.#control('transfer-call', call, to));
   }
 
   /** @param {Conversation} conversation which still rings */
   redirect({ subject, parties }) {
     const call = parties.find(party => party.state === 'ringing' && party.user) ?? subject;
-    return this.#pickTarget(`Redirect ${partyOf(this.#board, subject)}`, 'Redirect', to => this.#control('deflect-call', call, to));
+    const title = t('Redirect {name}', { name: partyOf(this.#board, subject) });
+    return this.#pickTarget(title, t('Redirect'), to => this.#control('deflect-call', call, to));
   }
 
   /**
@@ -54,7 +60,7 @@ export class Commands {
    */
   addParty({ state, own, parties, subject }) {
     const owner = own ?? parties.find(call => call.user) ?? subject;
-    return this.#pickTarget('Add to the call', 'Add', async to => {
+    return this.#pickTarget(t('Add to the call'), t('Add'), async to => {
       // The callee's account pays for a call between colleagues, so a call's account need not be its user's.
       const account = owner.user && (isEmployee() || state !== 'conference') ? await this.#accountOf(owner.user) : owner.accountId;
       return this.#place(account, { to, join: owner.id });
@@ -66,7 +72,8 @@ export class Commands {
 
   /** @param {Conversation} conference */
   async endConference({ parties, subject }) {
-    if (!await ask('End the conference?', `All ${parties.length} participants are hung up.`, 'End', true)) return;
+    const consequence = t('All {count} participants are hung up.', { count: parties.length });
+    if (!await ask(t('End the conference?'), consequence, t('End|verb'), true)) return;
     if (isEmployee()) await Promise.any(parties.map(call => this.end(call))); // it controls only the calls, and some end with the others
     else await this.#send({ command: 'end-conference', params: { conference: subject.conferenceId } });
   }
@@ -79,11 +86,11 @@ export class Commands {
   async call(ownUser, to) {
     const target = 'user' in to ? { type: 'user', name: to.user } : { type: 'phone', number: to.number };
     await this.#place(await this.#accountOf(ownUser), { to: { user: ownUser }, verbs: [{ verb: 'dial', target: [target] }] });
-    toast('Answer your phone to make the call.');
+    toast(t('Answer your phone to make the call.'));
   }
 
   /** @param {string} ownUser */
-  newCall(ownUser) { return this.#pickTarget('New call', 'Call', to => this.call(ownUser, to)); }
+  newCall(ownUser) { return this.#pickTarget(t('New call'), t('Call|verb'), to => this.call(ownUser, to)); }
 
   /**
    * @param {import('./board.js').Queue} queue
@@ -125,11 +132,11 @@ export class Commands {
     const list = h('ul', { class: 'targets' },
       colleagues.map(colleague => entry(colleague.username, badge(colleague))),
       groups.map(({ name, extension, kind }) =>
-        entry(name, badge({ username: name, extension, status: kind === 'queue' ? 'Queue' : 'Ring group' }))));
+        entry(name, badge({ username: name, extension, status: kind === 'queue' ? t('Queue') : t('Ring group') }))));
     const filter = () => {
       for (const item of list.children) item.hidden = !item.textContent.toLowerCase().includes(input.value.trim().toLowerCase());
     };
-    const label = field('Name, extension or number', 'to', '', { required: true, autocomplete: 'off', oninput: filter });
+    const label = field(t('Name, extension or number'), 'to', '', { required: true, autocomplete: 'off', oninput: filter });
     /** @type {HTMLInputElement} */
     const input = label.querySelector('input');
     return dialog(title, [label, list], verb, false, () => accept(this.#targetOf(input.value.trim())));

@@ -21,6 +21,9 @@
  * @property {boolean} [answerable]
  * @property {boolean} [muted]
  * @property {boolean} [held]
+ * @property {boolean} [recording]
+ * @property {boolean} [canStartRecording]
+ * @property {boolean} [canStopRecording]
  */
 
 /**

@@ -1,6 +1,7 @@
 // How the switchboard writes people and their states.
 
 import { h } from '../../dom.js';
+import { t } from '../../i18n.js';
 import { displayName, localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
 
@@ -9,16 +10,28 @@ import { telephone } from '../../words.js';
 
 /** @type {Record<string, string>} */
 const statuses = {
-  offline: 'Offline', available: 'Available', away: 'Away', busy: 'Busy',
-  'on-the-phone': 'On the phone', 'do-not-disturb': 'Do not disturb',
+  offline: t('Offline'), available: t('Available'), away: t('Away'), busy: t('Busy'),
+  'on-the-phone': t('On the phone'), 'do-not-disturb': t('Do not disturb'),
 };
+
+/** @type {Record<string, string>} */
+const agentStatuses = {
+  'logged-out': t('logged out'),
+  'do-not-disturb': t('do not disturb'),
+  busy: t('busy'),
+  'wrap-up': t('wrap up'),
+  idle: t('idle'),
+};
+
+/** @param {string} status */
+export const agentStatus = status => agentStatuses[status] ?? status;
 
 /**
  * @param {Board} board
  * @param {string} address a user name, an extension or a number
  */
 export function nameOf(board, address) {
-  if (!address || address === 'anonymous') return 'Number withheld';
+  if (!address || address === 'anonymous') return t('Number withheld');
   const colleague = board.colleagues.get(address) ??
     [...board.colleagues.values()].find(c => c.extension === address || localName(c.username) === address);
   if (colleague) return displayName(colleague);

@@ -1,0 +1,73 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/cookiejar"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/node"
+)
+
+// The caller's node writes the recording that a phone at another site has started. It is killed.
+func TestCallRecordingOutlivesItsNode(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 2*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+	a1, b1 := c.nodes["a1"], c.nodes["b1"]
+	r := newReception(t, ctx, b1, "acme-1")
+	command(t, ctx, b1, "office", "set", "Acme", "--allow-recording")
+	bobs, answered := r.ring(a1, r.register("bob", b1))
+	must(t, bobs.Answer(ctx))
+	outside := answered()
+	live(t, ctx, b1, "bob can record", func(calls []v1.LiveCall) bool {
+		return slices.ContainsFunc(calls, func(c v1.LiveCall) bool { return c.CanStartRecording })
+	})
+	must(t, bobs.PressRecord(ctx, true))
+	must(t, outside.AwaitTone(ctx, parkTones["bob"], 4*time.Second))
+
+	a1.Kill9()
+	await(t, ctx, "the recording continues", func() ([]recorded, bool) {
+		all := recordings(t, ctx, b1)
+		return all, len(all) == 1 && len(all[0].Segments) == 2
+	})
+	must(t, bobs.AwaitTone(ctx, parkTones["outside"], 2*time.Second))
+	must(t, bobs.PressRecord(ctx, false))
+	must(t, a1.Restart(ctx))
+	must(t, a1.WaitReady(ctx))
+	whole := finished(t, ctx, b1, 0, 2)
+	mixes, _ := download(t, ctx, b1, whole)
+	for i, mix := range mixes {
+		if !has(mix, 0) || !has(mix, 1) {
+			t.Errorf("segment %d lacks a party", i+1)
+		}
+	}
+	for _, n := range c.nodes { // two of them have no copy
+		hearsOwnRecording(t, n, "bob", whole)
+	}
+	must(t, outside.HangUp(ctx))
+	r.charged(b1, 1)
+}
+
+func hearsOwnRecording(t *testing.T, n *node.Node, user string, r recorded) {
+	jar, err := cookiejar.New(nil)
+	must(t, err)
+	client, api := http.Client{Jar: jar}, n.API()+"/api/v1"
+	succeeds := func(res *http.Response, err error) {
+		must(t, err)
+		defer res.Body.Close()
+		if res.StatusCode != http.StatusOK {
+			t.Errorf("%s: %s", res.Request.URL, res.Status)
+		}
+	}
+	login := fmt.Sprintf(`{"username":%q,"password":%q}`, user, userPassword)
+	succeeds(client.Post(api+"/session/sip-user", "application/json", strings.NewReader(login)))
+	succeeds(client.Get(api + "/sip-users/" + user + "/recordings/" + r.ID + "/segments/" + r.Segments[1].ID + "/audio"))
+}
