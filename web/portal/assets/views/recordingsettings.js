@@ -38,7 +38,8 @@ export function settingsPanel(office) {
       [t('Announcement'), announce ? t('Both parties hear it') : t('Off')],
       [t('Recordings are kept'), retentionDays ? t('{count} days', { count: retentionDays }) : t('As the provider has set')],
     ]),
-    h('p', { class: 'soft' }, t('Employees press Record during a call.'), ' ', t('To record all calls, edit an employee or a queue.')),
+    h('p', { class: 'soft' }, t('Employees press Record during a call.'), ' ',
+      t('To record all calls, open an employee’s phone settings, or edit a queue.')),
   ]);
 }
 

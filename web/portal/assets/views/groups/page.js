@@ -49,6 +49,7 @@ function settingsOf(group, directory) {
     [t('Without agents'), group.kind === 'queue' ? withoutAgents : ''], [t('Longest wait'), seconds(group.maxWaitSeconds)],
     [t('Most waiting callers'), group.maxWaiting], [t('Wrap-up time'), seconds(group.wrapUpSeconds)],
     [t('Position'), group.announcePosition ? t('Announced') : ''], [t('Callback'), group.callback ? t('Offered') : ''],
+    [t('Record calls'), group.recordCalls ? t('Always') : ''],
   ];
 }
 

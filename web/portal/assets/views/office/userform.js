@@ -8,6 +8,7 @@ import { changed } from '../../forms.js';
 import { t } from '../../i18n.js';
 import { displayName } from '../../usernames.js';
 import { telephone } from '../../words.js';
+import { userRecording } from '../recordingsettings.js';
 import { accountField, isManager, isOperator, onlyAccount } from './frame.js';
 import { showPhoneSettings } from './secrets.js';
 
@@ -23,6 +24,7 @@ import { showPhoneSettings } from './secrets.js';
  * @property {string} [extension]
  * @property {string} [pickupGroup]
  * @property {'on' | 'off'} [voiceMail]
+ * @property {'always' | 'off'} [recordCalls]
  * @property {string} [email]
  * @property {boolean} [pbx]
  * @property {string} [pbxAddress]
@@ -57,6 +59,7 @@ const rareFields = () => [
     { says: t('One of the customer’s access numbers. Empty: the account’s caller ID.') }),
   select(t('Unanswered calls go to voice mail'), 'voiceMail',
     [['default', t('As in the office settings')], ['on', t('Yes')], ['off', t('No')]]),
+  userRecording(),
   inputs.one('email', { type: 'email' }),
   ...inputs.section('more'),
 ];
@@ -83,7 +86,7 @@ export async function editUser(user) {
   const identity = isManager() ? [] : [nameField, extensionField()]; // a manager changes them for the whole employee
   const fields = [...identity, ...inputs.section('settings'), ...rareFields(), pbxSection(), isOperator() && signIn];
   const old = {
-    name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '',
+    name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '', recordCalls: '',
     pbx: false, pbxAddress: '', pbxSecondAddress: '', pbxTrustUdp: false, pbxChannels: 0, pbxFallback: '',
     ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
   };

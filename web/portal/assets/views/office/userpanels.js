@@ -58,6 +58,7 @@ export const callingFacts = user => [
   [t('Outside calls'), user.callsOut ? t('Allowed') : t('Not allowed')],
   [t('Caller ID'), user.number ? telephone(user.number) : user.pbx ? t('Any of its numbers') : t('The account’s')],
   [t('Account'), user.accountName], [t('Pickup group'), user.pickupGroup],
+  [t('Record calls'), user.recordCalls === 'always' ? t('Always') : ''],
 ];
 
 /** @param {User} user */
