@@ -7,6 +7,7 @@ import { h } from '../../dom.js';
 import { checkbox, drawFields, readFields, removeObject, section, select } from '../../editor.js';
 import { t } from '../../i18n.js';
 import { telephone } from '../../words.js';
+import { queueRecording } from '../recordingsettings.js';
 import { removeGreeting } from './greeting.js';
 import { kinds, listOf } from './kinds.js';
 import { MembersField } from './members.js';
@@ -30,6 +31,7 @@ import { showForm } from './routing.js';
  * @property {number} [wrapUpSeconds]
  * @property {boolean} [announcePosition]
  * @property {boolean} [callback]
+ * @property {boolean} [recordCalls]
  * @property {boolean} [fallbackWithoutAgents]
  * @property {import('./hours.js').HoursStatus} [now] only in a list
  * @property {import('./hours.js').Hours} [hours]
@@ -81,7 +83,7 @@ function show(group, type, known) {
       await MembersField.of(customer, known),
       queueOnly(checkbox(t('Log new members in now'), 'logIn')),
       directory.field(t('If nobody answers, forward to'), 'fallback', { none: t('Nobody: the call ends') }),
-      queueOnly(inputs.one('fallbackWithoutAgents')),
+      queueOnly(inputs.one('fallbackWithoutAgents'), queueRecording()),
       section(t('More settings'), ...inputs.section('ringing'),
         queueOnly(...inputs.section('queue', i => ({ placeholder: queueDefaults[i.path] })))),
     ],
