@@ -44,7 +44,8 @@ func (g *groupCommands) importHolidays(c *connection) *cobra.Command {
 				for _, h := range found.Holidays {
 					all = append(all, h.Entry)
 				}
-				if err := client.Send(t, t.node, http.MethodPatch, path, v1.GroupSettings{Hours: &v1.OpeningHoursEdit{Holidays: &all}}, nil); err != nil {
+				edit := v1.GroupSettings{Hours: &v1.OpeningHoursEdit{Holidays: &all}}
+				if err := client.Send(t, t.node, http.MethodPatch, path, edit, nil); err != nil {
 					return err
 				}
 			}

@@ -26,10 +26,18 @@ func menuGreeting(t *testing.T) (file string) {
 // retype replaces the text of a dialog's field.
 func (a officeAdmin) retype(name, text string) {
 	a.t.Helper()
-	field := fmt.Sprintf("dialog [name=%s]", name)
-	a.Holds(fmt.Sprintf("document.querySelector(%q) !== null", field))
-	a.Evaluate(fmt.Sprintf("document.querySelector(%q).value = ''", field))
-	a.Type(field, text)
+	a.pick(name, "")
+	a.Type(fmt.Sprintf("dialog [name=%s]", name), text)
+}
+
+// pick chooses an option of a dialog's list by its text, or sets a date or a time.
+func (a officeAdmin) pick(name, text string) {
+	a.t.Helper()
+	field := fmt.Sprintf("document.querySelector('dialog [name=%s]')", name)
+	a.Holds(field + " !== null")
+	a.Evaluate(fmt.Sprintf(`{ const f = %s, text = %q;
+		f.value = f.options ? [...f.options].find(o => o.text.includes(text)).value : text;
+		f.dispatchEvent(new Event('change', {bubbles: true})); }`, field, text))
 }
 
 func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
@@ -47,15 +55,16 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 		phones = append(phones, a.configurePhone(i+1))
 	}
 
-	a.Click("nav", "Call groups")
+	a.Click("nav", "Phone menus")
 	a.Click("main", "New menu")
 	a.retype("name", "Day menu")
 	a.Choose("dialog [name=file]", menuGreeting(t))
-	a.retype("key1", "101")
-	a.retype("key2", "nobody")
+	a.pick("key1", "(101)")
+	a.pick("key2", "Another number")
+	a.retype("key2Typed", "nobody")
 	a.Click("dialog", "Save")
-	a.Shows("destination of key 2")
-	a.retype("key2", phones[1].Name())
+	a.Holds("document.querySelector('[name=key2Typed][aria-invalid]') !== null")
+	a.pick("key2", "(102)")
 	a.inspect("menu-form")
 	a.confirm("Save")
 	a.Shows("Key 1", "ann")
@@ -63,22 +72,30 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 	auckland, err := time.LoadLocation("Pacific/Auckland")
 	must(t, err)
 	now := time.Now().In(auckland)
-	threeHours := func(from time.Time) string {
-		return from.Format("Monday 3pm") + " to " + from.Add(3*time.Hour).Format("3pm")
+	openThreeHours := func(from time.Time) {
+		a.pick("from0", from.Format("15:00"))
+		a.pick("to0", from.Add(3*time.Hour).Format("15:00"))
+		a.Evaluate("for (const day of document.querySelectorAll('dialog [name=days0]')) day.checked = true")
 	}
-	a.Click("nav", "Call groups")
+	a.Click("nav", "Opening hours")
 	a.Click("main", "New opening hours")
 	for name, text := range map[string]string{
-		"name": "Main", "extension": "100", "zone": auckland.String(), "times": threeHours(now.Add(-time.Hour)),
-		"open": "Day menu", "closed": "103", "holiday": "102",
+		"name": "Main", "extension": "100", "zone": auckland.String(), "open": "Day menu", "closed": "(103)", "holiday": "(102)",
 	} {
-		a.retype(name, text)
+		a.pick(name, text)
 	}
+	openThreeHours(now.Add(-time.Hour))
 	a.inspect("hours-form")
 	a.confirm("Save")
 	a.Shows("Turn the night key on", "*28100")
-	a.inspect("hours")
-	command(t, ctx, n, "numbers", "add", receptionNumber, "--forward", "sip:Main@conclave", "--account", "conf1234")
+	command(t, ctx, n, "numbers", "add", receptionNumber, "--account", "conf1234")
+	a.Click("nav", "Numbers")
+	a.Shows("calls are refused")
+	a.inspect("numbers")
+	a.Click("main", "Choose destination")
+	a.pick("destination", "Main")
+	a.confirm("Save")
+	a.Click("tbody", "Main")
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.02", "--service", "incoming", "--first", "600", "--next", "60")
 
 	reaches := func(key string, nth int) {
@@ -113,13 +130,16 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 	t.Log("the clock closes it too, and the number follows a new name")
 	a.Click("main", "Edit")
 	a.retype("name", "Head office")
-	a.retype("times", threeHours(now.Add(2*time.Hour)))
+	openThreeHours(now.Add(2 * time.Hour))
 	a.confirm("Save")
 	reaches("", 2)
-	a.Click("main", "Edit")
-	a.retype("holidays", now.Format("2 January")+" - "+now.AddDate(0, 0, 1).Format("2 January"))
-	a.confirm("Save")
+	a.Click("main", "Add holiday")
+	a.pick("first", now.Format(time.DateOnly))
+	a.pick("last", now.AddDate(0, 0, 1).Format(time.DateOnly))
+	a.inspect("holiday-form")
+	a.confirm("Add")
 	a.Shows("Closed for a holiday")
+	a.inspect("hours")
 	reaches("", 1)
 	r.charged(n, 5)
 	var prompts []v1.Prompt

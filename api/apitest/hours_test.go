@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -82,5 +83,14 @@ func TestHolidays(t *testing.T) {
 		{"customer", edit, `{"hours":{"holidays":["May 1, Dec 24 from noon"]}}`, 200, ""},
 		{"customer", read, mayDayCalendar, 200, `{"reason":"duplicate","count":1,"names":["May Day"]}`},
 		{"reader", "GET /groups/main/status", "", 200, `-12-24","times":"12:00-24:00"`},
+	})
+
+	f.config.Cluster = withAnOlderNode{f.config.Cluster}
+	f.handler = api.New(f.config)
+	f.server.Config.Handler = f.handler
+	f.exchanges([]exchange{
+		{"customer", edit, `{"hours":{"holidays":["Good Friday"]}}`, 409, "after the upgrade"},
+		{"customer", edit, `{"hours":{"holidays":["May 1 00:00-24:00 ()"]}}`, 200, `["May 1"]`},
+		{"customer", "POST /groups", `{"account":"account one","name":"q","kind":"queue","fallbackWithoutAgents":true}`, 409, "upgrade"},
 	})
 }

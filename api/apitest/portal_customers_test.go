@@ -111,8 +111,9 @@ func TestPortalRoutesNumbers(t *testing.T) {
 		shown, want string
 	}{
 		{[]string{"leadsTo", "room", "room", "room one", "earlyMedia", "on"}, "room one", `"earlyMedia":true`},
-		{[]string{"leadsTo", "user", "user", "bob"}, "sip:bob@conclave", `"accountName":"account one"`},
-		{[]string{"leadsTo", "group", "group", "sales"}, "Call group", `"contact":"sip:200@conclave"`},
+		{[]string{"leadsTo", "customer", "account", "account one"}, "Nobody", `"kind":"none"`},
+		{[]string{"leadsTo", "user", "user", "bob"}, "SIP user", `"accountName":"account one"`},
+		{[]string{"leadsTo", "group", "group", "sales"}, "Ring group", `"contact":"sip:200@conclave"`},
 		{[]string{"leadsTo", "forward", "contact", "+49 171 1234567", "account", "account one", "trusted", "*.pbx.test", "elsewhere", "on"},
 			"+491711234567", `"trusted":["*.pbx.test"],"elsewhere":true`},
 		{[]string{"leadsTo", "program", "program", "menu one"}, "menu one", `"application":"program"`},

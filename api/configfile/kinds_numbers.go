@@ -3,6 +3,7 @@ package configfile
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -60,8 +61,14 @@ func viewNumber(s *session, o *object, view body) {
 }
 
 // requestNumber names the kind of destination, and leaves out the fields of the others. The API clears those itself.
-func requestNumber(_ *session, e *entry, r *request) {
+func requestNumber(s *session, e *entry, r *request) {
 	leadsTo := store.ApplicationConference
+	customerChooses := e.given.text(forwardingAccount) != "" && e.wanted.text(forwardingContact) == ""
+	if customerChooses && e.wanted.text("room") == "" && leadsToRoomOfPayer(s, e) {
+		delete(r.body, "roomId")
+		delete(r.body, "forwarding")
+		return
+	}
 	if e.wanted["callback"] == true {
 		leadsTo = store.ApplicationCallback
 	}
@@ -70,7 +77,7 @@ func requestNumber(_ *session, e *entry, r *request) {
 	} else {
 		delete(r.body, "applicationId")
 	}
-	if e.wanted.text(forwardingContact) != "" || e.given.text(forwardingAccount) != "" {
+	if e.wanted.text(forwardingContact) != "" || customerChooses {
 		leadsTo = store.ApplicationForward
 	} else if rest, _ := r.body["forwarding"].(map[string]any); len(rest) == 0 {
 		delete(r.body, "forwarding")
@@ -79,6 +86,13 @@ func requestNumber(_ *session, e *entry, r *request) {
 	if _, moves := r.body["roomId"]; moves { // the room may have been all that tied the number to its customer
 		r.body["customerId"] = r.customer
 	}
+}
+
+// leadsToRoomOfPayer reports whether a stored number leads to a room of the account that its entry names.
+func leadsToRoomOfPayer(s *session, e *entry) bool {
+	return e.object != nil && slices.ContainsFunc(s.state.sections[section{roomsKey, e.customerID()}], func(room *object) bool {
+		return room.label == e.object.values.text("room") && strings.EqualFold(room.values.text("account"), e.wanted.text(forwardingAccount))
+	})
 }
 
 func roomKind() *kind {

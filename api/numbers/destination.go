@@ -91,7 +91,8 @@ func (h NumberResource) payer(ctx context.Context, n store.AccessNumber) (store.
 func (h NumberResource) ledTo(
 	ctx context.Context, n store.AccessNumber, payer store.Account, b v1.PutNumberDestination,
 ) (_ store.AccessNumber, to v1.NumberDestination, _ error) {
-	if given := slices.DeleteFunc([]bool{b.User != "", b.Group != "", b.Room != "", b.None}, func(is bool) bool { return !is }); len(given) != 1 {
+	given := slices.DeleteFunc([]bool{b.User != "", b.Group != "", b.Room != "", b.None}, func(is bool) bool { return !is })
+	if len(given) != 1 {
 		return n, to, problem.New(http.StatusUnprocessableEntity, "give exactly one of user, group, room and none")
 	}
 	n.CustomerID, to.Kind = payer.CustomerID, kindNone

@@ -78,7 +78,8 @@ func holidayWarnings(b *v1.OpeningHoursEdit) (warnings []string) {
 		return nil
 	}
 	for _, h := range week.AmbiguousYears(strings.Join(*b.Holidays, "\n")) {
-		warnings = append(warnings, fmt.Sprintf("holidays: %v has no year of its own, so it returns every year; if it should not, add the year", h))
+		warnings = append(warnings,
+			fmt.Sprintf("holidays: %v has no year of its own, so it returns every year; if it should not, add the year", h))
 	}
 	return warnings
 }

@@ -7,6 +7,7 @@ import { t } from '../i18n.js';
 import { Listing } from '../listing.js';
 import { facts, head, link, panel } from '../parts.js';
 import { displayName, localName } from '../usernames.js';
+import { loadOutsideCalls, outsideCalls } from './accounts/outsidecalls.js';
 import { userCallsPanel } from './calllog/userpanel.js';
 import { createCallLink } from './office/calllinks.js';
 import { devicesPanel } from './office/devices.js';
@@ -36,12 +37,15 @@ export async function load(...rest) {
   if (rest[0] === 'show') return loadUser(rest[1], rest[2]);
   if (rest[0] === 'unknown') return { unknown: await get('/unknown-registrations') };
   const customer = await customerOf(rest);
-  return { customer, page: await listing.load('/sip-users', { customer: customer?.id }) };
+  const page = await listing.load('/sip-users', { customer: customer?.id });
+  await loadOutsideCalls(page.items);
+  return { customer, page };
 }
 
 /** @type {(username: string, realm?: string) => Promise<Detail>} */
 async function loadUser(username, realm) {
   const [user, settings] = await Promise.all([get(userPath({ username, realm })), loadSettings(username)]);
+  await loadOutsideCalls([user]);
   return { ...settings, user };
 }
 
@@ -57,7 +61,7 @@ const columns = [
   [t('Extension'), user => user.extension],
   [t('Username'), user => h('code', { class: 'username' }, isOperator() ? user.username : localName(user.username))],
   [t('Phone'), registration],
-  [t('Outside calls'), user => user.callsOut ? t('Allowed') : t('Not allowed')],
+  [t('Outside calls'), outsideCalls],
   [t('Forwarded to'), forwardedTo],
   [t('Account'), user => user.accountName],
 ];

@@ -4,6 +4,7 @@ import { all, get, path } from '../../api.js';
 import { button, h, time } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { facts, head, link, panel } from '../../parts.js';
+import { loadOutsideCalls } from '../accounts/outsidecalls.js';
 import { userCallsPanel } from '../calllog/userpanel.js';
 import { displayName } from '../../usernames.js';
 import { telephone } from '../../words.js';
@@ -33,7 +34,7 @@ let numberChanges = 0;
 /** @param {User} user */
 async function loadPhone(user) {
   const [settings, mailbox, numbers] = await Promise.all([loadSettings(user.username), get(path('sip-users', user.username, 'mailbox')),
-    keptNumbers(String(numberChanges), () => all('/numbers', maxNumbers))]);
+    keptNumbers(String(numberChanges), () => all('/numbers', maxNumbers)), loadOutsideCalls([user])]);
   const isOwn = (/** @type {import('../../editor.js').Values} */ { destination: to }) => to?.kind === 'user' && to.id === user.username;
   const otherNumbers = numbers.filter(n => n.destination && mayLead(n) && !isOwn(n));
   return { ...settings, user, mailbox, numbers: numbers.filter(isOwn).map(n => telephone(n.number)), otherNumbers };

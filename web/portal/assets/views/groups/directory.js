@@ -56,7 +56,8 @@ export class Directory {
     directory.sections = [
       ...Object.entries(kinds).map(([kind, { plural }]) => ({
         title: plural, kind: 'group',
-        entries: groups.filter(g => g.kind === kind).map(g => ({ value: g.name, aliases: [g.extension, g.id], text: g.name, page: groupPath(g) })),
+        entries: groups.filter(g => g.kind === kind)
+          .map(g => ({ value: g.name, aliases: [g.extension, g.id], text: g.name, page: groupPath(g) })),
       })),
       { title: t('Employees'), kind: 'user', entries: users.map(u => ofUser(u, '', userLabel(u))) },
       {
@@ -90,7 +91,8 @@ export class Directory {
     draw: group => {
       const to = group[name] ?? '', value = this.#find(to)?.value ?? (to && other), typed = h('div', { class: 'typed' });
       const update = (/** @type {string} */ chosen) => typed.replaceChildren(chosen !== other ? ''
-        : field(t('Phone number or extension'), name + 'Typed', value === other ? to : '', { required: true, maxlength: 128, autocomplete: 'off' }));
+        : field(t('Phone number or extension'), name + 'Typed', value === other ? to : '',
+          { required: true, maxlength: 128, autocomplete: 'off' }));
       update(value);
       return h('div', { 'data-field': apiName }, groupedChoice(label, name, value, {
         first: [['', none], ...repeats && group.name ? [[group.name, t('Repeat the greeting')]] : []],

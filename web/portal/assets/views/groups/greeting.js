@@ -103,7 +103,8 @@ export async function uploadGreeting({ file, account }) {
 }
 
 /** @param {Partial<Group>} group */
-const promptOf = async ({ menu, customerId }) => (await all('/prompts' + query({ customer: customerId }))).find(p => p.name === menu?.greeting);
+const promptOf = async ({ menu, customerId }) =>
+  (await all('/prompts' + query({ customer: customerId }))).find(p => p.name === menu?.greeting);
 
 /**
  * removeGreeting removes the former greeting of a menu, if the dialog has uploaded it and no other menu has it.

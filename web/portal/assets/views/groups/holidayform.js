@@ -33,7 +33,8 @@ const months = Array.from({ length: 12 }, (_, i) => [monthName(i, 'en'), monthNa
 
 const date = { type: 'date', min: '2000-01-01', max: '2999-12-31' }, time = { type: 'time' };
 
-const offset = integer(t('Days later'), 'offset', { min: -99, max: 99, says: t('Usually empty. 1 is the day after, and -1 the day before.') });
+const offset = integer(t('Days later'), 'offset',
+  { min: -99, max: 99, says: t('Usually empty. 1 is the day after, and -1 the day before.') });
 
 export const holidayFields = [
   text(t('Name (optional)'), 'name', { maxlength: 60, autocomplete: 'off' }),
@@ -48,11 +49,13 @@ export const holidayFields = [
     fields: [select(t('Holiday'), 'feast', feasts), offset, checkbox(t('Orthodox Easter'), 'orthodox')],
   }, {
     value: 'weekday', text: t('On a weekday of a month'), says: t('Such as the last Monday of May, every year.'),
-    fields: [sideBySide(select(t('Which one'), 'nth', nths), select(t('Weekday'), 'weekday', weekdays), select(t('Month'), 'month', months)), offset],
+    fields: [sideBySide(select(t('Which one'), 'nth', nths), select(t('Weekday'), 'weekday', weekdays),
+      select(t('Month'), 'month', months)), offset],
   }]),
   variants(t('Closed'), 'part', [{ value: 'whole', text: t('All day'), says: '', fields: [] }, {
     value: 'part', text: t('Part of the day'), says: t('The usual opening times apply to the rest of the day.'),
-    fields: [sideBySide(text(t('Closed from'), 'from', time), text(t('Closed until'), 'to', { ...time, says: t('Empty: until midnight.') }))],
+    fields: [sideBySide(text(t('Closed from'), 'from', time),
+      text(t('Closed until'), 'to', { ...time, says: t('Empty: until midnight.') }))],
   }]),
 ];
 

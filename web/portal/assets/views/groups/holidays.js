@@ -59,7 +59,8 @@ async function removeHolidays(group, holidays) {
 /** @type {import('../../editor.js').Field} */
 const fileField = {
   draw: () => field(t('Calendar file'), 'file', null, {
-    type: 'file', required: true, accept: '.ics,text/calendar', says: t('An .ics file from Google, Outlook or Apple. You choose its days next.'),
+    type: 'file', required: true, accept: '.ics,text/calendar',
+    says: t('An .ics file from Google, Outlook or Apple. You choose its days next.'),
   }),
   read: form => ({ file: form.get('file') }),
 };

@@ -31,7 +31,8 @@ export const editHours = group => showForm(group, {
     zoneField(t('Time zone')),
   ],
   values: { zone: localZone, times: ['mon-fri 09:00-17:00'], ...group.hours },
-  save: ({ zone, times, open, closed, holiday }, send) => send({ kind: 'hours', hours: { zone: zone || 'UTC', times, open, closed, holiday } }),
+  save: ({ zone, times, open, closed, holiday }, send) =>
+    send({ kind: 'hours', hours: { zone: zone || 'UTC', times, open, closed, holiday } }),
 });
 
 /** @param {HoursStatus} now */

@@ -1,6 +1,6 @@
 // The lists of groups. A customer has one for each entry of the portal's menu, and an operator one for all kinds.
 
-import { all, me } from '../../api.js';
+import { all } from '../../api.js';
 import { button, h, table } from '../../dom.js';
 import { t } from '../../i18n.js';
 import { Listing } from '../../listing.js';
@@ -44,10 +44,12 @@ export const lists = {
   },
   menus: {
     title: kinds.menu.plural,
-    empty: [t('A menu greets callers, and lets them choose an employee, a group or a queue by a key.'), t('Without keys, it is an announcement.')],
+    empty: [t('A menu greets callers, and lets them choose an employee, a group or a queue by a key.'),
+      t('Without keys, it is an announcement.')],
     buttons: [[t('New menu'), customer => editMenu({ customerId: customer?.id })]],
     columns: directory => [
-      [t('Keys|menu'), g => h('div', null, Object.entries(g.menu?.choices ?? {}).map(([key, to]) => h('div', null, key, ': ', directory.show(to))))],
+      [t('Keys|menu'), g => h('div', null,
+        Object.entries(g.menu?.choices ?? {}).map(([key, to]) => h('div', null, key, ': ', directory.show(to))))],
       [t('Without a choice'), g => directory.show(g.fallback) ?? t('The call ends')],
     ],
   },
@@ -75,11 +77,9 @@ const longList = 10;
  * @param {Customer} [customer]
  */
 export async function loadList(name, customer) {
-  const [page, directory] = await Promise.all([
-    isOperator() ? listing.load('/groups', { customer: customer?.id })
-      : all('/groups').then(groups => ({ items: groups.filter(g => listOf(g) === name) })),
-    Directory.of(customer?.id ?? me.customerId),
-  ]);
+  const page = isOperator() ? await listing.load('/groups', { customer: customer?.id })
+    : { items: (await all('/groups')).filter(g => listOf(g) === name) };
+  const directory = await Directory.of(isOperator() ? customer?.id : page.items[0]?.customerId);
   return { name, customer, page, directory };
 }
 

@@ -20,7 +20,7 @@ import { callerTable, loadStatus, loginHint, memberList, queueFigures } from './
 /** @typedef {import('./form.js').Group} Group */
 /** @typedef {Awaited<ReturnType<typeof loadGroup>>} Detail */
 
-/** @type {{of: string, directory: Directory, numbers: any[]} | undefined} These lists may be long, so a refresh does not read them again. */
+/** @type {{of: string, directory: Directory, numbers: any[]} | undefined} They may be long, so a refresh keeps them. */
 let lists;
 const forget = () => { lists = undefined; };
 window.addEventListener('hashchange', forget, { capture: true });

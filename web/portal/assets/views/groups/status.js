@@ -83,5 +83,6 @@ export const memberList = (group, members) => members.length === 0 ? h('p', { cl
 /** @type {(status: Status, codes: Record<string, string>) => unknown} */
 export const loginHint = ({ members }, { 'agent-login': login, 'agent-logout': logout }) => [
   !members.some(agent => agent.loggedIn) && h('p', { class: 'warn' }, t('No agent is logged in, so no phone rings.')),
-  login && logout && h('p', { class: 'soft' }, t('On their phones, agents dial {login} to log in, and {logout} to log out.', { login, logout })),
+  login && logout &&
+    h('p', { class: 'soft' }, t('On their phones, agents dial {login} to log in, and {logout} to log out.', { login, logout })),
 ];

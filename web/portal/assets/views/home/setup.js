@@ -20,10 +20,11 @@ function stepsOf({ users, groups, numbers, today }) {
       done: !users.every(isOffline) || Boolean(today?.outgoing),
       to: users.length > 0 ? path('employees', 'show', users[0].username) : '/employees', action: t('Set up a phone') },
     { title: t('Decide who takes calls'), says: t('Add a queue or a ring group, then a menu and opening hours if you want them.'),
-      done: groups.length > 0, to: '/groups', action: t('Open call groups') },
+      done: groups.length > 0, to: '/groups', action: t('Open groups and queues') },
     { title: t('Lead your number there'),
       says: own.length > 0 ? t('Choose where calls to your number go.') : t('You have no number yet. Ask your provider for one.'),
-      done: own.some(n => n.application === 'forward' || n.application === 'program'), to: '/numbers', action: t('Open numbers') },
+      done: own.some(n => n.application === 'forward' && n.destination?.kind !== 'none' || n.application === 'program'),
+      to: '/numbers', action: t('Open numbers') },
   ];
 }
 

@@ -6,6 +6,7 @@ import { rich, t } from '../../i18n.js';
 import { facts, panel } from '../../parts.js';
 import { displayName, localName } from '../../usernames.js';
 import { telephone } from '../../words.js';
+import { outsideCalls } from '../accounts/outsidecalls.js';
 import { changeForwarding, changeSpeedDials, conditions, speedDialTable } from '../forwarding.js';
 import { loadUserCalls } from '../calllog/userpanel.js';
 import { mayChange } from './frame.js';
@@ -55,7 +56,7 @@ export function voiceMailState({ voiceMail, pbx }) {
 
 /** @param {User} user */
 export const callingFacts = user => [
-  [t('Outside calls'), user.callsOut ? t('Allowed') : t('Not allowed')],
+  [t('Outside calls'), outsideCalls(user)],
   [t('Caller ID'), user.number ? telephone(user.number) : user.pbx ? t('Any of its numbers') : t('The account’s')],
   [t('Account'), user.accountName], [t('Pickup group'), user.pickupGroup],
   [t('Record calls'), user.recordCalls === 'always' ? t('Always') : ''],

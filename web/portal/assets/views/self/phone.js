@@ -7,6 +7,7 @@ import { t } from '../../i18n.js';
 import { copy, facts, head, panel } from '../../parts.js';
 import { addressRows } from '../../usernames.js';
 import { telephone } from '../../words.js';
+import { outsideCalls } from '../accounts/outsidecalls.js';
 import { showOnce } from '../office/secrets.js';
 import { ownPath } from './user.js';
 
@@ -51,7 +52,7 @@ export const draw = setup => [
   head(t('My phone'), h('a', { href: '/phone/', target: '_blank', class: 'button main' }, t('Open the browser phone'))),
   panel(t('Your line'), facts([
     [t('Name'), setup.name], [t('Extension'), setup.extension], [t('Caller ID'), setup.number && telephone(setup.number)],
-    [t('Outside calls'), setup.callsOut ? t('Allowed') : t('Not allowed')],
+    [t('Outside calls'), outsideCalls(setup)],
   ])),
   panel(t('Phones online'), setup.phones.length === 0
     ? h('p', { class: 'empty' }, t('None. Enter the settings below in a desk phone or an app.'))
