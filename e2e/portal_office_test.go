@@ -42,16 +42,21 @@ func (a officeAdmin) inspect(name string) {
 	a.t.Helper()
 	for _, width := range []int64{390, 1280} {
 		for _, scheme := range []string{"dark", "light"} {
-			a.As(width, scheme)
-			a.Holds("!document.getAnimations().length")
-			for _, problem := range a.AccessibilityViolations(a.axe) {
-				a.t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
-			}
-			a.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))
-			if dir := os.Getenv("CONCLAVE_PICTURES"); dir != "" {
-				must(a.t, os.WriteFile(filepath.Join(dir, fmt.Sprintf("office-%s-%d-%s.png", name, width, scheme)), a.Picture(), 0o600))
-			}
+			a.inspectAs(name, width, scheme)
 		}
+	}
+}
+
+func (a officeAdmin) inspectAs(name string, width int64, scheme string) {
+	a.t.Helper()
+	a.As(width, scheme)
+	a.Holds("!document.getAnimations().length")
+	for _, problem := range a.AccessibilityViolations(a.axe) {
+		a.t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
+	}
+	a.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))
+	if dir := os.Getenv("CONCLAVE_PICTURES"); dir != "" {
+		must(a.t, os.WriteFile(filepath.Join(dir, fmt.Sprintf("office-%s-%d-%s.png", name, width, scheme)), a.Picture(), 0o600))
 	}
 }
 
