@@ -147,7 +147,9 @@ func New(c Config) *Engine {
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 		Files: e.ChatFiles,
 	})
-	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency, recordings}
+	e.restorers = []restorer{
+		e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency, recordings,
+	}
 	return e
 }
 

@@ -71,3 +71,44 @@ func hearsOwnRecording(t *testing.T, n *node.Node, user string, r recorded) {
 	succeeds(client.Post(api+"/session/sip-user", "application/json", strings.NewReader(login)))
 	succeeds(client.Get(api + "/sip-users/" + user + "/recordings/" + r.ID + "/segments/" + r.Segments[1].ID + "/audio"))
 }
+
+func TestCallIsRecordedAndPlayedInTheBrowser(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 5*time.Minute)
+	n := startRun(t, ctx)
+	furnishReception(t, ctx, n, "conf1234")
+	a := signInOfficeAdmin(t, ctx, n)
+	a.Click("nav", "Recordings")
+	a.Shows("has not allowed call recording")
+	command(t, ctx, n, "office", "set", "Acme", "--allow-recording")
+	a.Reload()
+	a.Click("main", "Recording settings")
+	a.Type("dialog [name=retentionDays]", "30")
+	a.inspect("recording-settings")
+	a.confirm("Save")
+	a.Shows("30 days")
+
+	s := openSoftphone(t, ctx, n.API()+"/phone/")
+	s.signIn("cat", userPassword)
+	s.Shows("Ready for calls.")
+	c := s.answers(registeredLine(t, ctx, n, "bob", userPassword), "cat")
+	s.Click("main", "Record")
+	s.Shows("Stop recording")
+	a.Click("nav", "Switchboard")
+	a.Shows("Stop recording")
+	a.inspect("recording-switchboard")
+	a.Click("main", "Stop recording")
+	s.Hides("Stop recording")
+	s.hangsUpOn(c)
+	if mixes, _ := download(t, ctx, n, finished(t, ctx, n, 0, 1)); !has(mixes[0], 0) || !has(mixes[0], 1) {
+		t.Error("the recording lacks a party")
+	}
+
+	a.Click("nav", "Recordings")
+	a.Shows("Call from bob to cat")
+	a.inspect("recording-list")
+	a.Click("nav", "Call log")
+	a.Click("tbody", "Play")
+	a.Holds("document.querySelector('dialog audio')?.duration > 0")
+	a.inspect("recording-player")
+}

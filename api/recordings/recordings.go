@@ -74,9 +74,10 @@ type InRecording struct {
 func (in InRecording) ID() store.RecordingID { return store.RecordingID(in.Recording) }
 
 func View(r store.Recording) v1.Recording {
-	return v1.Recording{ID: string(r.ID), CustomerID: string(r.CustomerID), RoomID: string(r.RoomID), RoomName: r.RoomName, CallID: string(r.Call),
+	return v1.Recording{ID: string(r.ID), CustomerID: string(r.CustomerID), RoomID: string(r.RoomID), RoomName: r.RoomName,
 		ConferenceID: string(r.ConferenceID), Format: string(r.Format), Tracks: r.Tracks, Announced: r.Announced, RetentionDays: r.Retention,
-		StartedAt: r.StartedAt, StartedBy: r.StartedBy, StoppedAt: r.StoppedAt, StoppedBy: r.StoppedBy, Reason: string(r.Reason)}
+		StartedAt: r.StartedAt, StartedBy: r.StartedBy, StoppedAt: r.StoppedAt, StoppedBy: r.StoppedBy, Reason: string(r.Reason),
+		CallID: string(r.Call)}
 }
 
 func detailView(r store.Recording, segments []store.RecordingSegment) v1.RecordingDetail {

@@ -16,7 +16,8 @@ func (r Request) checkCall() error {
 // those that it makes to the users of other accounts.
 func (r Request) checkAccount() error {
 	a, c := r.Actor, r.Call
-	usesPhone := c.Phone != "" && (r.Action == PassOn || r.Action == PressRecord || c.RingsPhone && (r.Action == Answer || r.Action == Deflect))
+	usesPhone := c.Phone != "" &&
+		(r.Action == PassOn || r.Action == PressRecord || c.RingsPhone && (r.Action == Answer || r.Action == Deflect))
 	switch {
 	case a.Role == AccountToken && usesPhone:
 		if c.PhoneAccount != a.Account {

@@ -46,7 +46,5 @@ export default {
   '{count} participants.one': '{count} participant',
   'A customer’s erasure reaches usage records and traces {count} days after the call, unless they expire earlier..one':
     'A customer’s erasure reaches usage records and traces {count} day after the call, unless they expire earlier.',
-  'Call|verb': 'Call',
-  'End|verb': 'End',
   'Recording|state': 'Recording',
 };

@@ -38,7 +38,7 @@ export async function share(r) {
   };
   await dialog(t('Share the recording of {name}', { name: r.roomName }), [
     h('p', null, t('Anyone with a link can watch and download it, without signing in.')),
-    film.state === 'unavailable' && h('p', { class: 'bad' }, t('No link can be created: {detail}.', { detail: film.detail })),
+    film.state === 'unavailable' && h('p', { class: 'bad' }, t('No link can be created: {detail}.', { detail: film.detail ?? '' })),
     choice(t('A new link expires after'), 'days', '7', lifetimes),
     existing,
   ], t('Create link'), false, create);

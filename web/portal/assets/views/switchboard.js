@@ -115,7 +115,7 @@ function describe({ state, subject, parties, calls }) {
   switch (state) {
     case 'conference': return t('{count} participants', { count: parties.length });
     case 'parked':
-      return t('Parked in slot {slot}', { slot: calls.find(call => call.slot)?.slot }) +
+      return t('Parked in slot {slot}', { slot: calls.find(call => call.slot)?.slot ?? '' }) +
         (others && ' · ' + t('Ringing {name}', { name: others }));
     case 'ringing': return subject.state === 'ringing' && !others ? t('Ringing') : t('Ringing {name}', { name: others || dialled });
     case 'held': return t('On hold') + (others && ` · ${others}`);
