@@ -149,7 +149,7 @@ class Editor {
  */
 async function drawFile(file) {
   const image = await createImageBitmap(file, { resizeHeight: 120, resizeQuality: 'high' }).catch(() => {
-    throw new Error(t('{file} is not a PNG, JPEG or GIF image.', { file: file.name }));
+    throw new FieldError('logo', t('{file} is not a PNG, JPEG or GIF image.', { file: file.name }));
   });
   const canvas = Object.assign(document.createElement('canvas'), { width: image.width, height: image.height });
   canvas.getContext('bitmaprenderer')?.transferFromImageBitmap(image);

@@ -9,6 +9,7 @@ import { Listing, query } from '../listing.js';
 import { facts, head, link, panel, save } from '../parts.js';
 import { number } from '../words.js';
 import { isOperator } from './office/frame.js';
+import { FieldError } from '../fielderrors.js';
 
 /**
  * @typedef {object} Erasure
@@ -47,7 +48,7 @@ export async function load(id) {
 const fields = wholeCustomer => [
   select(t('Data of'), 'kind', Object.entries(kinds).filter(([kind]) => wholeCustomer || kind !== 'customer')),
   text(t('Number or user'), 'who',
-    { maxlength: 128, autocomplete: 'off', says: t('A phone number, a SIP username or an e-mail address.') }),
+    { maxlength: 128, autocomplete: 'off', 'data-field': 'number user', says: t('A phone number, a SIP username or an e-mail address.') }),
   isOperator() && picker(t('Customer'), 'customer', { path: '/customers' }, { says: 'Also a removed one. Empty: all customers.' }),
   checkbox(t('Unlisted: a SIP user who was removed long ago'), 'unlisted'),
 ];
@@ -55,14 +56,14 @@ const fields = wholeCustomer => [
 /** @param {string} name */
 async function findCustomer(name) {
   const { items } = await get('/customers' + query({ name }));
-  if (items.length !== 1) throw new Error(`${items.length} customers are called ${name}. Choose one of the suggestions.`);
+  if (items.length !== 1) throw new FieldError('customer', `${items.length} customers are called ${name}. Choose one of the suggestions.`);
   return items[0].id;
 }
 
 /** @param {Values} values */
 async function subjectOf({ kind, who, customer, unlisted }) {
-  if (kind === 'customer' && who) throw new Error(t('For a whole customer, leave the number or user empty.'));
-  if (kind !== 'customer' && !who) throw new Error(t('Enter the number or the user.'));
+  if (kind === 'customer' && who) throw new FieldError('who', t('For a whole customer, leave the number or user empty.'));
+  if (kind !== 'customer' && !who) throw new FieldError('who', t('Enter the number or the user.'));
   return filled({ [kind]: who, unlisted, customerId: customer ? await findCustomer(customer) : me.customerId ?? '' });
 }
 

@@ -8,6 +8,7 @@ import { editObject, filled, removeObject } from '../editor.js';
 import { head } from '../parts.js';
 import { actions, networkTabs, tabs } from './pricing/common.js';
 import { showSecret } from './secret.js';
+import { FieldError } from '../fielderrors.js';
 
 /** @typedef {{name: string, provider: string, app?: string, url: string, secret?: string}} Gateway */
 
@@ -50,7 +51,9 @@ const save = (name, values) => put(path('push-gateways', name), filled(values));
 
 async function add() {
   const added = await editObject('New push gateway', [nameField, ...fields('generate one')], {}, async ({ name, ...values }) => {
-    if ((await load()).some(g => g.name === name)) throw new Error(`There is a gateway ${name} already. Choose another name.`);
+    if ((await load()).some(g => g.name === name)) {
+      throw new FieldError('name', `There is a gateway ${name} already. Choose another name.`);
+    }
     return save(name, values);
   }, 'Add');
   if (added?.secret) await showSecret('Secret of the gateway', 'The gateway verifies requests with it.', added.secret);

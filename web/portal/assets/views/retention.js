@@ -10,6 +10,7 @@ import { field } from '../forms.js';
 import { facts, head, link, panel } from '../parts.js';
 import { tables } from '../tables.js';
 import { addHold, drawHolds, loadHolds } from './holds.js';
+import { FieldError } from '../fielderrors.js';
 
 /** @typedef {import('../editor.js').Values} Values */
 /** @typedef {import('../editor.js').Field} Field */
@@ -103,8 +104,8 @@ async function editPeriods(own) {
   const fields = [warning, ...kinds.map(([label, name]) => period(label, name)), ...clusterWide];
   const title = own.customerId ? `Periods of ${own.customerName}` : 'Default periods';
   const saved = await editObject(title, fields, own, async values => {
-    for (const [label, name] of kinds) {
-      if (values[name] > mostDays) throw new Error(`${label}: write at most ${mostDays} days, or “forever”.`);
+    for (const [, name] of kinds) {
+      if (values[name] > mostDays) throw new FieldError(name, `Write at most ${mostDays} days, or “forever”.`);
     }
     return edit(address(own.customerId), values);
   });

@@ -11,6 +11,7 @@ import { ask, dialog, toast } from '../dialogs.js';
 import { breakoutButtons, breakoutState, placementButtons, placementWords } from './breakout.js';
 import { face } from './live.js';
 import { quality } from './quality.js';
+import { FieldError } from '../fielderrors.js';
 
 /** load adds how the media of each participant is. */
 export async function load(conference) {
@@ -137,7 +138,7 @@ async function outcome(id) {
 async function callIn(c, form) {
   const number = form.elements.number.value.trim();
   const [called] = (await post(path('rooms', c.roomId, 'calls'), { numbers: [number] })).items;
-  if (called.problem) throw new Error(`${number}: ${called.problem}`);
+  if (called.problem) throw new FieldError('number', `${number}: ${called.problem}`);
   form.reset();
   toast(t('Calling {number}.', { number }));
   if (isEmployee()) return; // who cannot read call traces

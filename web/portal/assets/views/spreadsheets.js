@@ -135,6 +135,6 @@ async function preview(kind, input) {
         return false;
       }, { class: 'main' }) : '');
   } catch (e) {
-    box.replaceChildren(h('p', { role: 'alert', class: 'bad' }, withLabels(e.message)));
+    box.replaceChildren(h('p', { role: 'alert', class: 'bad' }, withLabels(e.detail ?? e.message)));
   }
 }

@@ -13,6 +13,7 @@ import { tables } from '../tables.js';
 import { count, day } from '../words.js';
 import { addOnOpen, customerID, customerLink, customerPicker } from './customers/common.js';
 import { showSecret } from './secret.js';
+import { FieldError } from '../fielderrors.js';
 
 /** @typedef {import('../editor.js').Values} Values */
 
@@ -80,7 +81,7 @@ const lastDayField = required =>
 
 /** @param {Values} values */
 function checkCustomers({ customers }) {
-  if (customers?.length === 0) throw new Error('Choose at least one customer.');
+  if (customers?.length === 0) throw new FieldError('customers', 'Choose at least one customer.');
 }
 
 async function add() {

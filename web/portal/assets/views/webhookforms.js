@@ -8,6 +8,7 @@ import { editObject, select } from '../editor.js';
 import { tick } from '../forms.js';
 import { customerID, customerPicker, isOperator } from './customers/common.js';
 import { showSecret } from './secret.js';
+import { FieldError } from '../fielderrors.js';
 
 /** The types of store.EventTypes, by subject. */
 const eventTypes = {
@@ -37,7 +38,7 @@ export async function addWebhook(customerName) {
   ];
   const defaults = { customer: customerName, events: ['account.low-balance', 'account.call-limit'] };
   const added = await editObject(t('New webhook'), fields, defaults, async ({ customer, ...values }) => {
-    if (values.events.length === 0) throw new Error(t('Choose at least one event.'));
+    if (values.events.length === 0) throw new FieldError('events', t('Choose at least one event.'));
     return post('/webhooks', { customerId: await customerID(customer), ...values });
   }, t('Add'));
   if (added) await showSigningSecret(added.secret);

@@ -84,7 +84,7 @@ function exampleChoice(editor, examples) {
 
 /** @type {(application: Application, values: import('../../editor.js').Values) => Promise<boolean>} */
 async function save({ id }, values) {
-  if (!values.script && !values.url) throw new Error(t('Write a script, or enter the URL of a server.'));
+  if (!values.script && !values.url) throw new FieldError('url', t('Write a script, or enter the URL of a server.'));
   const saved = id ? await edit(path('applications', id), { ...values, homeSite: values.homeSite || undefined, replaceVariables: true })
     : await post('/applications', filled(values));
   if (saved.secret && (saved.url || saved.statusUrl)) await showSecret(saved.secret);

@@ -102,8 +102,10 @@ const keeps = (form, old, field) => [field, 'customer'].every(name => form[name]
 /** @param {Values} form */
 async function roomID({ room, customerId }) {
   const { items } = await get('/rooms' + query({ name: room, customer: customerId, limit: '2' }));
-  if (items.length === 0) throw new Error(`There is no room named ${room}${customerId ? ' for this customer' : ''}.`);
-  if (items.length > 1) throw new Error(`Several rooms are named ${room}. ${customerId ? 'Rename one of them.' : 'Choose the customer.'}`);
+  if (items.length === 0) throw new FieldError('room', `There is no room named ${room}${customerId ? ' for this customer' : ''}.`);
+  if (items.length > 1) {
+    throw new FieldError('room', `Several rooms are named ${room}. ${customerId ? 'Rename one of them.' : 'Choose the customer.'}`);
+  }
   return items[0].id;
 }
 

@@ -7,6 +7,7 @@ import { text } from '../../editor.js';
 import { t } from '../../i18n.js';
 import { link } from '../../parts.js';
 import { tables } from '../../tables.js';
+import { FieldError } from '../../fielderrors.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
 /** @typedef {import('../../editor.js').Field} Field */
@@ -86,5 +87,5 @@ export async function refuseTaken(address, kind) {
   const existing = await get(address).catch(e => {
     if (!(e instanceof Refused && e.status === 404)) throw e;
   });
-  if (existing) throw new Error(`There is already a ${kind} named ${existing.name}. Choose another name.`);
+  if (existing) throw new FieldError('name', `There is already a ${kind} named ${existing.name}. Choose another name.`);
 }

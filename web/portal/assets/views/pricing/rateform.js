@@ -7,6 +7,7 @@ import { editObject, filled, section } from '../../editor.js';
 import { field, lines } from '../../forms.js';
 import { query } from '../../listing.js';
 import { international, pair, prefixText, serviceField, services, zoneField } from './common.js';
+import { FieldError } from '../../fielderrors.js';
 
 /** @typedef {import('../tariffs.js').Tariff} Tariff */
 /** @typedef {import('./rates.js').Rate} Rate */
@@ -41,7 +42,9 @@ const periodsField = {
 /** @param {string} line */
 function readPeriod(line) {
   const [, when, perMinute] = /^([^=]+)= *(\d+(?:\.\d{1,6})?)$/.exec(line.trim()) ?? [];
-  if (!when) throw new Error(`Off-peak prices: “${line.trim()}” cannot be read. Write it like mon-fri 20:00-08:00 = 0.02.`);
+  if (!when) {
+    throw new FieldError('periods', `Off-peak prices: “${line.trim()}” cannot be read. Write it like mon-fri 20:00-08:00 = 0.02.`);
+  }
   return { when: when.trim(), perMinute };
 }
 
