@@ -156,4 +156,14 @@ func newManagersFirstDay(t *testing.T, width int64) {
 	m.Shows("New employee")
 	agent.dial("102")
 	agent.Shows("You have been signed out.")
+
+	t.Log("the manager gives herself a phone")
+	m.Click("tbody", "Anna")
+	m.Click("main", "Add extension")
+	m.Click("dialog", "Add extension")
+	m.Type("[name=email]", "anna@example.com")
+	m.Type("[name=password]", "four words are enough\r")
+	m.Shows("Open the mailbox")
+	m.goTo("My phone")
+	m.sees("own-phone", "Open the browser phone")
 }

@@ -173,7 +173,7 @@ func TestOfficeIsSetUpInThePortal(t *testing.T) {
 	a.Click("tbody", "Bob Miller")
 	a.Shows("baresip")
 	a.inspect("user")
-	a.Click("main", "Reset password")
+	a.Click("main", "Reset SIP password")
 	a.Click("dialog", "Reset password")
 	a.configurePhone(4)
 	a.Click("main", "Remove")

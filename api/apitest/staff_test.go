@@ -99,12 +99,13 @@ func TestRemovalEndsAnEmployeesAccess(t *testing.T) {
 func TestASharedPhoneOutlastsOneOfItsPeople(t *testing.T) {
 	f := newStaffFixture(t)
 	f.exchanges([]exchange{
-		{"operator", "PUT /sip-users/desk", `{"name":"Desk",` + loginOfOne + `}`, 200, ""},
+		{"operator", "PUT /sip-users/desk", `{"name":"Desk","email":"early@one.example",` + loginOfOne + `}`, 200, ""},
 		{"customer", "POST /people", `{"email":"early@one.example","role":"receptionist","sipUser":"desk"}`, 201, ""},
 		{"customer", "POST /people", `{"email":"late@one.example","role":"receptionist","sipUser":"desk"}`, 201, ""},
 		{"customer", "PATCH " + staffOfOne + "/early@one.example", `{"name":"Eve"}`, 200, `"shared":true`},
 		{"customer", "DELETE " + staffOfOne + "/early@one.example", "", 204, ""},
 		{"customer", "GET /sip-users/desk", "", 200, `"name":"Desk"`},
+		{"customer", "GET /sip-users?search=early", "", 200, `"items":[]`},
 		{"customer", "DELETE /sip-users/desk", "", 204, ""},
 		{"customer", "PATCH " + staffOfOne + "/late@one.example", `{"name":"Lee"}`, 200, `"name":"Lee"`},
 	})

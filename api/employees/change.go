@@ -134,15 +134,19 @@ func (c change) writeUser(ctx context.Context, d *drafts.Draft) (store.SIPUser, 
 	if old.User.Email == old.Person.Email && !old.Shared { // otherwise voice messages have an address of their own, or none
 		edit.Email = &c.email
 	}
+	if err := editUser(ctx, d, old.User, edit); err != nil {
+		return store.SIPUser{}, err
+	}
+	return d.SIPUser(ctx, d.Realm, old.User.Username)
+}
+
+func editUser(ctx context.Context, d *drafts.Draft, u store.SIPUser, edit v1.SIPUserEdit) error {
 	_, err := sipusers.EditUser(ctx, d, &struct {
 		lookup.InUser
 		lookup.InRealm
 		Body v1.SIPUserEdit
-	}{InUser: lookup.InUser{Username: old.User.Username}, Body: edit})
-	if err != nil {
-		return store.SIPUser{}, err
-	}
-	return d.SIPUser(ctx, d.Realm, old.User.Username)
+	}{InUser: lookup.InUser{Username: u.Username}, Body: edit})
+	return err
 }
 
 // addUser takes the first username that no user or group has. The last is random, so its error is about another field.

@@ -162,6 +162,9 @@ func (h resource) remove(ctx context.Context, c store.Customer, in *InEmployee) 
 		}
 		if e.HasUser() && !e.Shared {
 			err = cmp.Or(err, sipusers.RemoveUser(ctx, d, c.ID, e.User.Username))
+		} else if e.Shared && e.User.Email == e.Person.Email {
+			noEmail := v1.SIPUserOffice{Email: new("")} // or the person would still get its voice messages
+			err = cmp.Or(err, editUser(ctx, d, e.User, v1.SIPUserEdit{SIPUserOffice: noEmail}))
 		}
 		return err
 	})

@@ -40,11 +40,10 @@ const columns = [
 ];
 
 /** @param {History} history */
-export function registrationsPanel(history) {
-  return panel(t('Registration history'),
-    table('', columns, history.items, t('No attempt is known from the last 48 hours. Check the server and the username in the phone.')),
-    gapNotes('entries', history));
-}
+export const registrationTable = history => [
+  table('', columns, history.items, t('No attempt is known from the last 48 hours. Check the server and the username in the phone.')),
+  gapNotes('entries', history),
+];
 
 /** @type {import('../listing.js').Column<Entry>} */
 const nameColumn = [t('Username'), entry => h('code', { class: 'username' }, entry.username)];

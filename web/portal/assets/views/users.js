@@ -16,7 +16,7 @@ import { addUser, editUser, removeUser, userPage, userPath } from './office/user
 import {
   callingFacts, forwardedTo, forwardingPanel, loadSettings, pbxPanel, phonesPanel, registration, speedDialPanel, voiceMailState,
 } from './office/userpanels.js';
-import { drawUnknownNames, registrationsPanel } from './registrations.js';
+import { drawUnknownNames, registrationTable } from './registrations.js';
 
 /** @typedef {import('./office/userform.js').User} User */
 /** @typedef {{page: import('../listing.js').Page<User>, customer?: import('./office/frame.js').Customer}} List */
@@ -100,7 +100,7 @@ function drawUser(detail) {
     phonesPanel(user),
     userCallsPanel(detail.calls),
     devices && devicesPanel(user, devices.items),
-    registrations && registrationsPanel(registrations),
+    registrations && panel(t('Registration history'), registrationTable(registrations)),
     forwardingPanel(detail),
     speedDialPanel(detail),
   ];

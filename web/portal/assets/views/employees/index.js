@@ -47,7 +47,7 @@ export function draw(data) {
     button(t('Add the first employee'), addEmployee, { class: 'main' }));
   const isNew = data.items.length === 1 && !data.items[0].sipUser && !listing.searching; // only the manager
   return [
-    head(t('Employees'), button(t('New phone or PBX'), () => addUser()), button(t('New employee'), addEmployee, { class: 'main' })),
+    head(t('Employees'), button(t('New employee'), addEmployee, { class: 'main' }), button(t('New phone or PBX'), () => addUser())),
     tabs(officeTabs, 'employees'),
     listing.draw(data, columns, advice),
     isNew && h('p', { class: 'empty' }, advice),

@@ -2,6 +2,7 @@
 
 import { all, get, path } from '../../api.js';
 import { button, h, time } from '../../dom.js';
+import { fold } from '../../forms.js';
 import { t } from '../../i18n.js';
 import { facts, head, link, panel } from '../../parts.js';
 import { loadOutsideCalls } from '../accounts/outsidecalls.js';
@@ -17,7 +18,7 @@ import { editUser } from '../office/userform.js';
 import {
   actions, callingFacts, forwardingPanel, loadSettings, pbxPanel, phonesPanel, registration, speedDialPanel, voiceMailState,
 } from '../office/userpanels.js';
-import { registrationsPanel } from '../registrations.js';
+import { registrationTable } from '../registrations.js';
 import { provider } from '../signin.js';
 import { companyPath, employeePage, isMe, numberList } from './employee.js';
 import { addExtension, addSignIn, editEmployee, linkPhone, removeEmployee } from './form.js';
@@ -58,7 +59,7 @@ function signInPanel({ employee, providerName = 'OpenID Connect' }) {
       actions(button(t('Invite'), () => addSignIn(employee))));
   }
   const keepOnlyPhone = async (/** @type {User} */ user) => {
-    if (await removeSignIn(person)) location.replace('#' + employeePage(user.username));
+    if (await removeSignIn(person, user)) location.replace('#' + employeePage(user.username));
   };
   return panel(t('Sign-in'),
     facts([
@@ -109,7 +110,7 @@ export function drawEmployee(detail) {
     phone && [
       userCallsPanel(phone.calls),
       phone.devices && devicesPanel(phone.user, phone.devices.items), phonesPanel(phone.user), speedDialPanel(phone),
-      phone.registrations && registrationsPanel(phone.registrations),
+      phone.registrations && fold(t('Registration history'), registrationTable(phone.registrations)),
     ],
   ];
 }

@@ -77,10 +77,12 @@ export const removalEffects = [
 /**
  * removeSignIn reports whether the person was removed.
  * @param {Person} person
+ * @param {import('../office/userform.js').User} user stays, but mails no more voice messages to the person
  */
-export async function removeSignIn({ id, name }) {
+export async function removeSignIn({ id, name, email }, user) {
   const effects = removalEffects + ' ' + t('The extension, the devices and the mailbox stay.');
   if (!await ask(t('Remove the sign-in of {name}?', { name }), effects, t('Remove sign-in'), true)) return false;
+  if (user.email === email) await edit(path('sip-users', user.username), { email: '' });
   await remove(path('people', id));
   return true;
 }

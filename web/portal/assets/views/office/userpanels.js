@@ -85,7 +85,7 @@ export const phonesPanel = user => panel(t('Phones online'),
     rich('A phone that is set up by hand needs the username {username} and a SIP password.',
       { username: h('code', null, localName(user.username)) }),
     ' ', mayChange() && t('Reset that password to see all its settings.')),
-  actions(button(t('Reset password'), () => resetPassword(user))));
+  actions(button(t('Reset SIP password'), () => resetPassword(user))));
 
 /** @param {Settings & {user: User}} detail */
 export const forwardingPanel = ({ user, forwarding }) => forwarding && panel(t('Forwarding'),
