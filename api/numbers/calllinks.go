@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -144,7 +145,8 @@ func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to str
 		owner, err = weblink.NumberOwner(ctx, h.directory, dialplan.HandlerOf(n))
 	}
 	if problem.Status(err) == http.StatusNotFound || errors.Is(err, store.ErrNotFound) || err == nil && owner != customer {
-		err = problem.New(http.StatusUnprocessableEntity, "to %q: write one of the customer's own access numbers, users or groups", to)
+		err = refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+			"to %q: write one of the customer's own access numbers, users or groups", to), "to", "link-target")
 	}
 	return weblink.Call{Customer: customer, To: n.Number, Target: string(n.ID)}, err
 }

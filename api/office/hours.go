@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/store"
@@ -46,7 +47,7 @@ func setHours(g *store.Group, b *v1.OpeningHoursEdit) error {
 	fields.Apply(&h.Open, b.Open)
 	fields.Apply(&h.Closed, b.Closed)
 	fields.Apply(&h.Holiday, b.Holiday)
-	return cmp.Or(setTyped(&h.Times, "opening times", b.Times, week.ParseHours),
+	return cmp.Or(refusal.Mark(setTyped(&h.Times, "opening times", b.Times, week.ParseHours), "hours.times", "opening-times"),
 		setTyped(&h.Holidays, "holidays", b.Holidays, week.ParseHolidays))
 }
 

@@ -169,7 +169,8 @@ func (h deviceResource) issue(
 	ctx context.Context, find func(context.Context, *drafts.Draft) (store.SIPUser, store.Device, error),
 ) (*deviceSetupReply, error) {
 	if h.origin == "" {
-		return nil, problem.New(http.StatusConflict, "devices get their passwords only by HTTPS; the operator must set portal-url to https://…")
+		return nil, refusal.Mark(problem.New(http.StatusConflict,
+			"devices get their passwords only by HTTPS; the operator must set portal-url to https://…"), "", "devices-need-https")
 	}
 	if h.cluster.Supports(membership.Devices) != nil { // its error names a node, which is not for customers
 		return nil, problem.New(http.StatusConflict, "devices need all nodes upgraded; try again after the upgrade")

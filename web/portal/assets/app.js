@@ -7,7 +7,6 @@ import { icon } from './icons.js';
 import { pages, pagesOf } from './pages.js';
 import { toast } from './dialogs.js';
 import { localName } from './usernames.js';
-import { showErrors } from './fielderrors.js';
 import { t, translatePage } from './i18n.js';
 import { languageChoice } from './languagechoice.js';
 import { enter, signedOut } from './session.js';
@@ -160,7 +159,7 @@ listen(async (work, event, element) => {
     if (await work(event, view) !== false && once) await show();
   } catch (e) {
     if (e instanceof Refused && e.status === 401) return await show();
-    const rest = showErrors(element.closest('form'), e);
+    const rest = (await import('./fielderrors.js')).showErrors(element.closest('form'), e);
     if (rest) toast(rest, true);
   } finally {
     element.removeAttribute('aria-busy');
@@ -184,4 +183,4 @@ window.addEventListener('hashchange', () => {
 });
 document.addEventListener('visibilitychange', () => { if (!document.hidden && who) show(); });
 translatePage();
-show();
+show().then(() => import('./fielderrors.js')); // it listens for invalid inputs, and need not delay the first page

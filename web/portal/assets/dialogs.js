@@ -2,7 +2,6 @@
 
 import { h, button } from './dom.js';
 import { t } from './i18n.js';
-import { showErrors } from './fielderrors.js';
 
 /** toast says what has been done, for a while; or what went wrong, until somebody has read it. It may offer to do something:
  * [word, function]. */
@@ -29,7 +28,7 @@ export function dialog(title, content, yes, danger, accept) {
       const given = new FormData(form);
       problem.textContent = '';
       try { await accept?.(given); } catch (e) {
-        problem.textContent = showErrors(form, e);
+        problem.textContent = (await import('./fielderrors.js')).showErrors(form, e);
         if (problem.textContent) problem.scrollIntoView({ block: 'nearest' });
         return false;
       }

@@ -1,6 +1,7 @@
 // Fields of forms, each with its label and, where a word is needed, a hint.
 
 import { h } from './dom.js';
+import './fielderrors.js';
 
 const hint = (name, text) => text && h('small', { id: 'hint-' + name }, text);
 

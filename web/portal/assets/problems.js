@@ -25,7 +25,8 @@ export function refusalOf(status, { detail, errors = [], reasons: marks = [] }) 
     const reason = reasonOf(message, marks[i] ?? { field: location.replace(/^\w+\.?/, '') }); // a node of 0.2.0 sends no reasons
     return { ...reason, message: reason.field ? `${reason.field}: ${reason.text}` : reason.text };
   });
-  if (errors.length === 0) reasons.push(reasonOf(detail, marks[0] ?? {}));
+  const notFound = status === 404 && detail.endsWith('; check the id'); // the portal shows no ids
+  if (errors.length === 0) reasons.push(reasonOf(detail, marks[0] ?? (notFound ? { code: 'not-found' } : {})));
   const whole = [detail, ...errors.map(e => `${e.location}: ${e.message}`)].join('; ');
   return new Refused(status, reasons.map(r => r.message).join(' '), reasons, whole);
 }

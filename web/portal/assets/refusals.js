@@ -42,6 +42,7 @@ export const refusals = {
 
   // Any form
   'changed-meanwhile': () => t('Somebody else has just changed this. Reload the page, and try again.'),
+  'not-found': () => t('This was not found. It may have been removed or renamed.'),
   'used-by': v => t('“{name}” still uses this. Change that first.', v),
   'ask-operator': () => t('Only the operator can do this.'),
   'no-funds': () => t('The account does not have enough funds.'),
@@ -66,6 +67,9 @@ export const refusals = {
   'group-name': v => t('Use up to {max} characters, with at least one letter, and without * # : ; and @.', v),
   'feature-code-start': () => t('Begin the code with * or #, so that it hides no phone number.'),
   'pin': v => t('Enter {min} to {max} digits.', v),
+  'link-target': () => t('Enter one of the company’s own numbers, users or groups.'),
+  'devices-need-https': () => t('Devices cannot be set up yet. Ask the operator to give the portal an HTTPS address.'),
+  'opening-times': () => t('Write the days, and then their times with two-digit hours, such as Mon-Fri 09:00-12:30, 14:00-18:00.'),
   'speed-dial': () => t('A speed dial has one to three digits.'),
   'lamp-key': () => t('Enter an extension or a feature code for each key, such as 102 or *701=Park 1.'),
   'linphone': () => t('Linphone has no lamp keys and no time zone of its own. Leave both empty.'),
