@@ -31,6 +31,7 @@ func newLoggedOffice(t *testing.T) *loggedOffice {
 	n := startRun(t, ctx)
 	o := &loggedOffice{reception: newReception(t, ctx, n, "conf1234"), n: n}
 	addUser(t, ctx, n, "ann", "conf1234")
+	o.run("users", "edit", "ann", "--voice-mail", "on")
 	o.run("users", "edit", "bob", "--extension", "102")
 	o.run("prompts", "upload", "custom-day", menuGreeting(t), "--customer", "Acme")
 	o.run("groups", "add", "Support", "--account", "conf1234", "--kind", "queue", "--members", "bob,cat", "--strategy", "all")
@@ -161,10 +162,15 @@ func TestCallLogFollowsCallsThatMove(t *testing.T) {
 	o.logs("internal [bob Support] answered []", "incoming [+4930555123 desk] answered [bob cat]")
 
 	t.Log("a click to call")
-	o.run("calls", "connect", "bob", "cat", "--account", "conf1234")
+	connected := make(chan error, 1)
+	go func() {
+		_, err := o.n.Command(o.ctx, "calls", "connect", "bob", "cat", "--account", "conf1234")
+		connected <- err
+	}()
 	first = o.ringing(o.bob)
 	must(t, first.Answer(o.ctx))
 	must(t, o.ringing(o.cat).Answer(o.ctx))
+	must(t, <-connected)
 	o.hears(first, "cat")
 	must(t, first.HangUp(o.ctx))
 	o.logs("internal [bob cat] answered [cat]")
