@@ -25,7 +25,8 @@ func contactsCommand() *cobra.Command {
 			list := searchEntries(c, "List contacts", "/contacts", "ID NAME COMPANY NUMBER MOBILE",
 				func(v v1.Contact) []any { return []any{v.ID, v.Name, v.Company, v.Number, v.Mobile} })
 			return append(spreadsheets(c, "contacts", "contacts", "contacts", "  name,company,number\n  Dora Diaz,Diaz Ltd,+49 40 5551234"),
-				list, addFlags(add, fields.Contacts, &in), editEntry(c, one, fields.Contacts, new(v1.EditContact)), one.removePermanently(c, byListedID))
+				list, addFlags(add, fields.Contacts, &in), editEntry(c, one, fields.Contacts, new(v1.EditContact)),
+				one.removePermanently(c, byListedID))
 		})
 }
 

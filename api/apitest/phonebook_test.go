@@ -38,6 +38,7 @@ func TestOnlyTheCustomersManagersChangeItsLists(t *testing.T) {
 	}
 	f.employ("mia", "member", "")
 	f.exchanges([]exchange{
+		{"customer", "POST /blocked-callers", `{"number":"+266696687"}`, 422, "block anonymous"},
 		{"mia", "GET /contacts", "", 200, `"items":[]`},
 		{"customer", "POST /contacts", bodies(f.one)["add-contact"], 201, ""},
 		{"mia", "GET /contacts", "", 200, "Dora"},
@@ -50,7 +51,7 @@ func TestContactsInSpreadsheets(t *testing.T) {
 	f := newFixture(t, false)
 	const upload = "POST /spreadsheets/contacts"
 	const outlook = "First Name;Last Name;Company;Business Phone;Mobile Phone\n" +
-		"Dora;Diaz;Nord;+49 40 55512-34;\nDora;Diaz;Süd;;+49 171 5551234\n;;@Taxi;+49 40 211211;\n"
+		"Dora;Diaz;Nord;+49 40 55512-34;\nDora;Diaz;Süd;;+49 171 5551234\n;;@Taxi;+49 40 211211;\nNo;Phone;;;\n"
 	f.exchanges([]exchange{
 		{"customer", upload, outlook, 200, `"new":3`},
 		{"operator", upload + "?customer=" + string(f.one.customer.ID), outlook, 200, `"same":3`},

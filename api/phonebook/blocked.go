@@ -3,12 +3,15 @@ package phonebook
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -67,6 +70,10 @@ func putBlockedCaller(ctx context.Context, d *drafts.Draft, old, b store.Blocked
 	parse := func(text string) (string, error) { return ParseCaller(d.Country, text) }
 	if err := cmp.Or(setNumber("number", &b.Number, e.Number, parse), setText("note", &b.Note, e.Note)); err != nil {
 		return nil, err
+	}
+	if n := d.Country.Read(b.Number); n.Known() && !strings.HasSuffix(b.Number, "*") && n.Listings() == nil {
+		err := problem.New(http.StatusUnprocessableEntity, "number: carriers show %s for callers without a number; block anonymous", b.Number)
+		return nil, refusal.Mark(err, "number", "placeholder-number")
 	}
 	return &blockedReply{Body: BlockedCallerView(b)}, d.PutBlockedCaller(ctx, old, b)
 }

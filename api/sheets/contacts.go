@@ -30,6 +30,11 @@ var contactAliases = map[string]string{
 
 func (k Kind) hasContacts() bool { return k.Name == fields.Contacts.Name }
 
+// lacksNumbers reports whether a row is left out with a warning. Address books have many entries with only an e-mail address.
+func (p *plan) lacksNumbers(l Row) bool {
+	return p.kind.hasContacts() && l.Cell("number")+l.Cell("mobile")+l.Cell("id") == ""
+}
+
 // tidyContact gives a row its name and company as they would be stored.
 func (p *plan) tidyContact(cells map[string]string) {
 	name, first := cmp.Or(cells["name"], cells[lastName]), cells[firstName]

@@ -202,7 +202,7 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 			continue
 		}
 		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: cells, source: row, perCustomer: p.kind.hasContacts()}
-		if len(l.cells) == 0 || p.isTotal(l) { // a note, or sums
+		if len(l.cells) == 0 || p.isTotal(l) || p.lacksNumbers(l) { // a note, or sums
 			unread = append(unread, row)
 			continue
 		}
@@ -241,11 +241,8 @@ func (p *plan) cellsOf(row spreadsheet.Row) (cells map[string]string, err error)
 
 // isTotal reports whether a row holds sums. "Total" may be a name too, so the row must also leave all its reference columns empty.
 func (p *plan) isTotal(l Row) bool {
-	if !spreadsheet.IsTotal(l.IDOrName()) {
+	if !spreadsheet.IsTotal(l.IDOrName()) || p.kind.hasContacts() {
 		return false
-	}
-	if p.kind.hasContacts() {
-		return l.Cell("number")+l.Cell("mobile") == ""
 	}
 	if p.foreign != nil { // its names are digits
 		return true

@@ -38,7 +38,8 @@ func TestCallerPatternsMatchEachNotation(t *testing.T) {
 		{"US", "+266*", "+266696687", false}, {"", "0*", "0000000000", false},
 	} {
 		country := mustBeIn(t, c.region)
-		if pattern, err := country.CallerPattern(c.typed); err != nil || slices.Contains(country.Read(c.caller).Patterns(), pattern) != c.matches {
+		pattern, err := country.CallerPattern(c.typed)
+		if err != nil || slices.Contains(country.Read(c.caller).Patterns(), pattern) != c.matches {
 			t.Errorf("%+v: the pattern is %q (%v)", c, pattern, err)
 		}
 	}

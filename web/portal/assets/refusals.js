@@ -88,6 +88,7 @@ export const refusals = {
   'contact-number': () => t('Enter a phone number, a mobile number, or both.'),
   'contact-exists': () => t('The phone book already has this contact. Edit it there, or change the name.'),
   'blocked-already': () => t('This is blocked already.'),
+  'placeholder-number': () => t('This number stands for callers who have none. Block anonymous callers instead.'),
   'plain-text': () => t('This is too long, or has invisible characters. Type it again.'),
   'phone-book-upgrade': () => t('The phone system is being upgraded. Try again later.'),
 

@@ -53,6 +53,6 @@ export function draw({ page, customer }) {
     head(titleFor(t('Blocked callers'), customer), add()),
     tabs(bookTabs, 'blocked', customer),
     listing.draw(page, columns, emptyList(t('Nobody is blocked. You can block a number, a whole area, or anonymous callers.'), add()),
-      t('These calls ring no phone and cost nothing. Emergency services can always call back.')),
+      t('These calls ring no phone and cost nothing. A callback after an emergency call still gets through.')),
   ];
 }

@@ -22,7 +22,9 @@ export async function load(...rest) {
 }
 
 /** @param {string} [number] */
-const dial = number => number && h('a', { href: 'tel:' + number }, number);
+const dial = number => number && h('a', me.role === 'user' || me.sipUser
+  ? { href: '/phone/#call=' + encodeURIComponent(number), target: '_blank', title: t('Call from the browser') }
+  : { href: 'tel:' + number }, number);
 
 /** @param {Contact} c */
 const actions = c => h('div', { class: 'actions' }, button(t('Edit'), () => editContact(c)),
