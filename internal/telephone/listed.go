@@ -12,13 +12,10 @@ import (
 const shortestOutside = 7
 
 // Listed parses a typed number for a phone book. The result has a plus sign if its country is known. Unlike in Typed, a dash never
-// makes a block, because business cards have one before the extension.
+// makes a block, because business cards have one before the extension. Letters are refused, because most are remarks, such as (home).
 func (c Country) Listed(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
-	if phonenumbers.IsAlphaNumber(phone) {
-		phone = phonenumbers.ConvertAlphaCharactersInNumber(phone)
-	}
 	n := c.Read(withoutOptionalZero(phone))
 	if !n.isCallable() || extension != "" || fraction.MatchString(text) || continued.MatchString(text) {
 		return "", fmt.Errorf("%q is not one telephone number; write it like +49 89 123450, without a remark", text)

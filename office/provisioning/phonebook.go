@@ -88,8 +88,8 @@ func (h *Handler) servePhoneBook(ctx context.Context, w http.ResponseWriter, l l
 	return nil
 }
 
-// vCardText escapes a value that has one component (RFC 6350 section 3.4).
-var vCardText = strings.NewReplacer(`\`, `\\`, ",", `\,`)
+// vCardText avoids the characters that need an escape (RFC 6350 section 3.4), because Linphone shows its backslash.
+var vCardText = strings.NewReplacer(`\`, "/", ", ", " ", ",", " ")
 
 // vCards writes SIP addresses, because Linphone would put its own country code before an extension.
 func vCards(entries []Entry, domain string) (file []byte) {

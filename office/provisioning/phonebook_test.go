@@ -27,7 +27,7 @@ func TestEachVendorGetsThePhoneBookUntilItIsRevoked(t *testing.T) {
 		store.Grandstream: {`download.server">(.*)<`, "/phonebook.xml", []string{name, ">102<", `"Cell"><phonenumber>+491715550<`}},
 		store.Snom:        {"", "", []string{name, "<number>102<", `index="2"`, ">mobile<"}},
 		store.Linphone: {`vcard-list.*https://(.*)<`, "",
-			[]string{`FN:Díaz\, <Dora> (D & Sons)`, "FN:Bob  TEL:1\r\nIMPP:sip:102@acme.example\r\n"}},
+			[]string{`FN:Díaz <Dora> (D & Sons)`, "FN:Bob  TEL:1\r\nIMPP:sip:102@acme.example\r\n"}},
 	} {
 		o := newOffice(t, nil)
 		url := o.add(vendor)

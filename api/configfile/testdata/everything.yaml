@@ -256,9 +256,9 @@ customers:
     call-links:
       - {to: Queue, name: Sales, until: SOON, max-calls: 4, max-calls-per-address: 0}
     contacts:
-      - {name: Dora Diaz, company: Diaz & Sons, number: +49 (0)40 55512-34, mobile: +49 171 5551234}
+      - {name: Dora Diaz, company: Diaz & Sons, number: "+49405551234", mobile: "+491715551234"}
     blocked-callers:
-      - {number: +49 900*, note: Premium rate}
+      - {number: "+49900*", note: Premium rate}
     webhooks:
       - {url: "https://hooks.example.net/conclave", events: [conference.started]}
     people:
