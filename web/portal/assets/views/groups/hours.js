@@ -44,13 +44,15 @@ export const nowPanel = (group, now, directory) => panel(t('Now'),
     [t('State'), periodWord(now)], [t('Calls go to'), directory.show(now.destination) ?? nobody],
     [t('Night key'), now.night ? t('On') : t('Off')],
   ]),
-  h('p', { class: 'soft' }, t('The night key closes the office until it is turned off.'), ' ', directory.codes.night &&
-    t('On a phone, dial {code}, or put that on a busy lamp key.', { code: directory.codes.night + (group.extension ?? group.name) })),
+  h('p', { class: 'soft' }, t('The night key closes the office until it is turned off.'), ' ', directory.codes.night && (group.extension
+    ? t('On a phone, dial {code}, or put that on a busy lamp key.', { code: directory.codes.night + group.extension })
+    : t('With an extension, phones can switch it too.'))),
   mayChange() && h('div', { class: 'actions' }, button(now.night ? t('Turn the night key off') : t('Turn the night key on'),
     () => put(path('groups', group.id, 'night'), { on: !now.night }))));
 
 /** @param {Hours} hours */
-export const openingTimes = ({ times }) => times.length ? h('div', null, times.map(span => h('div', null, spanText(span)))) : t('Always');
+export const openingTimes = ({ times }) =>
+  times.length ? h('div', { class: 'week' }, times.map(span => h('div', null, spanText(span)))) : t('Always');
 
 /** @type {(hours: Hours, directory: Directory) => unknown[][]} */
 export const hoursFacts = (hours, directory) => [
