@@ -100,7 +100,7 @@ func TestConsole(t *testing.T) {
 	b.Open("about:blank")
 	b.Open(n.API() + "/console/#/codecs")
 	b.Evaluate("sessionStorage.setItem('conclave-token', 'cv_wrong')")
-	b.Shows("Sign in", "the token is unknown")
+	b.Shows("Sign in", "The token is unknown")
 	picture("sign-in")
 	var made struct{ Secret string }
 	must(t, n.Read(ctx, &made, "tokens", "add", "desk", "--role", "operator"))

@@ -129,7 +129,7 @@ func TestUsersOwnPage(t *testing.T) {
 	e.Click("nav", "Forwarding")
 	e.Click("li[@id='busy']", "Set up")
 	e.Type("dialog [name=busy]", "+43 1 2345678\r")
-	e.Shows("you may not call outside numbers")
+	e.Shows("Outside calls are not allowed")
 	e.Evaluate("document.querySelector('dialog [name=busy]').value = '101'")
 	e.confirm("Save")
 	e.Shows("To 101")

@@ -112,4 +112,10 @@ func TestAPersonsFirstDay(t *testing.T) {
 	b.Type("[name=code]", recovery[0])
 	b.Click("form", "Sign in")
 	b.Shows("My account")
+
+	beginRoom(b, "Half finished")
+	b.Click("main", "Create room")
+	b.Type("dialog [name=password]", "five words are enough, too\r")
+	b.Type("dialog [name=code]", recovery[1]+"\r")
+	b.Shows("Half finished is ready.")
 }

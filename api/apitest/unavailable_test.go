@@ -200,7 +200,7 @@ func TestPortalWithoutTheDatabase(t *testing.T) {
 	b.Click("tr[2]", "Mute")
 	b.Shows("muted by a moderator")
 	b.Click("nav", "Calls")
-	b.Shows("the database does not answer; try again")
+	b.Shows("The database does not answer; try again")
 }
 
 // Every operation that needs the database reports its outage, and no other error.

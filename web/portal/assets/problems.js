@@ -25,10 +25,16 @@ export function refusalOf(status, { detail, errors = [], reasons: marks = [] }) 
     const reason = reasonOf(message, marks[i] ?? { field: location.replace(/^\w+\.?/, '') }); // a node of 0.2.0 sends no reasons
     return { ...reason, message: reason.field ? `${reason.field}: ${reason.text}` : reason.text };
   });
-  const notFound = status === 404 && detail.endsWith('; check the id'); // the portal shows no ids
-  if (errors.length === 0) reasons.push(reasonOf(detail, marks[0] ?? (notFound ? { code: 'not-found' } : {})));
+  if (errors.length === 0) reasons.push(reasonOf(detail, marks[0] ?? { code: codeOfStatus(status, detail) }));
   const whole = [detail, ...errors.map(e => `${e.location}: ${e.message}`)].join('; ');
   return new Refused(status, reasons.map(r => r.message).join(' '), reasons, whole);
+}
+
+/** @type {(status: number, detail: string) => string | undefined} the portal's own code for an error that any operation can have */
+function codeOfStatus(status, detail) {
+  if (status === 404 && detail.endsWith('; check the id')) return 'not-found'; // the portal shows no ids
+  if (status === 401 && detail.startsWith('the token is unknown')) return 'wrong-token';
+  return status >= 500 ? 'unavailable' : undefined;
 }
 
 /** @type {(english: string, mark: Mark) => Reason} */
@@ -36,7 +42,7 @@ function reasonOf(english, { field, code = '', values = {} }) {
   const plain = withoutJargon(english);
   const [, named = '', rest = plain] = /^([a-z][\w.[\]]*): (.*)/s.exec(plain) ?? [];
   const place = { field: field ?? named, code, quoted: /"([^"]+)"/.exec(plain)?.[1] };
-  const saysLess = code === 'file' && language === 'en'; // the API says what is wrong with the file
+  const saysLess = ['file', 'unavailable', 'opening-times'].includes(code) && language === 'en'; // the API names the exact cause
   if (!Object.hasOwn(refusals, code) || saysLess) return { ...place, text: sentence(rest), message: sentence(plain) };
   const name = /\(did you mean "(.+?)"\?\)/.exec(english)?.[1];
   const text = refusals[code](values) + (name ? ' ' + t('Did you mean “{name}”?', { name }) : '');
@@ -50,6 +56,7 @@ function reasonOf(english, { field, code = '', values = {} }) {
 const withoutJargon = message => message
   .replace(/^(?:.*?: )?(?:already exists|in use|invalid): /, '')
   .replace(/^(?:put|create|update|edit|delete|remove|rename|set|add) .*?: (?=invalid |.* is in use)/, '')
+  .replace(/^invalid opening times: /, '')
   .replace(/ \(--[^)]*\)/g, '');
 
 /** @param {string} text begins with a capital afterwards, unless it begins with a name such as a file's */

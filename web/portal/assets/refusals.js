@@ -43,6 +43,7 @@ export const refusals = {
   // Any form
   'changed-meanwhile': () => t('Somebody else has just changed this. Reload the page, and try again.'),
   'not-found': () => t('This was not found. It may have been removed or renamed.'),
+  'unavailable': () => t('This is not possible right now. Try again later, and check first whether a change has been saved.'),
   'used-by': v => t('“{name}” still uses this. Change that first.', v),
   'ask-operator': () => t('Only the operator can do this.'),
   'no-funds': () => t('The account does not have enough funds.'),
@@ -130,6 +131,7 @@ export const refusals = {
   'wrong-user': () => t('The user name or the password is wrong.'),
   'wrong-password': () => t('The current password is wrong.'),
   'wrong-code': () => t('The code is wrong, or has been used. Enter the current one, and check your phone’s clock.'),
+  'wrong-token': () => t('The token is unknown, has expired or was revoked.'),
   'wrong-pin': () => t('The PIN is wrong.'),
   'wrong-network': () => t('You cannot sign in from this network. Use the network of your phone.'),
   'weak-password': () => t('This password is too easy to guess. Choose several words.'),

@@ -28,7 +28,7 @@ export function askAgain(session) {
       h('p', null, t('Sign in again as {name} to continue. What you have entered is kept.', { name: session.name })),
       byPassword && method.fields(session.email ?? session.sipUser), problem, buttons,
       byPassword && method === asPerson && h('p', null, h('a', { href: '#/forgotten', target: '_blank' }, t('Forgotten your password?')))),
-    button(t('Discard it and sign out'), discard, { class: 'plain' }));
+    button(t('Discard your input and sign out'), discard, { class: 'plain' }));
   if (session.hasProvider) offerProvider(buttons, problem);
   box.onclose = () => box.showModal(); // not every browser knows closedby
   document.body.append(box);
