@@ -111,7 +111,7 @@ func callEmergencyCallerBack(w *world) {
 	talks(service, main, ann)
 	f.pays(f.account, "0.20")
 
-	w.command("accounts", "unblock", f.account)
+	w.send("", "PATCH /accounts/"+f.account, `{"blocked":false}`)
 	w.must(ann.line.Unregister(w.ctx))
 	talks(service, main, desk) // the number's usual target gets the callback, although its caller is blocked
 }
