@@ -1,6 +1,7 @@
 package holidayfile
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -58,7 +59,7 @@ func (r reader) time(e *ics.VEvent, p *ics.IANAProperty, text string) (time.Time
 		layout = dateLayout
 	case utc:
 		zone = time.UTC
-	case len(id) > 0 && value(e, "X-MICROSOFT-CDO-ALLDAYEVENT") != "TRUE":
+	case len(id) > 0 && value(e, outlookAllDay) != "TRUE":
 		zone = r.zone(id[0])
 	}
 	t, err := time.Parse(layout, text)
@@ -82,12 +83,13 @@ const maxZones = 100
 
 func (r reader) zone(id string) *time.Location {
 	if _, known := r.zones[id]; !known && len(r.zones) < maxZones {
-		r.zones[id], _ = week.Zone(id)
+		zone, _ := week.Zone(id)
+		r.zones[id] = cmp.Or(zone, ics.WindowsTimezoneToIANA(id))
 	}
 	return r.zones[id]
 }
 
-// officeZones finds the office's zone under the names that Outlook uses, such as "W. Europe Standard Time", by its standard offset.
+// officeZones finds the office's zone under the translated or custom names of Outlook, by its standard offset.
 func officeZones(calendar *ics.Calendar, now time.Time) map[string]*time.Location {
 	_, january := time.Date(now.Year(), time.January, 1, 0, 0, 0, 0, now.Location()).Zone()
 	_, july := time.Date(now.Year(), time.July, 1, 0, 0, 0, 0, now.Location()).Zone()

@@ -1,25 +1,16 @@
 package holidayfile
 
 import (
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	ics "github.com/arran4/golang-ical"
 
-	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/week"
 )
 
-const (
-	// MaxBytes is the size of the largest file. Google's holidays of a country for ten years have about 150 kB.
-	MaxBytes = 1 << 20
-	// maxComponents also bounds the parser's recursion.
-	maxComponents = 5000
-	horizonYears  = 2
-)
+const horizonYears = 2
 
 // Reason says why an event is not used. Its values appear in the API.
 type Reason string
@@ -45,19 +36,11 @@ type Result struct {
 // observances begin the descriptions of the days in Google's holiday calendars that are not days off, such as Valentine's Day.
 var observances = []string{"Observance", "Gedenktag", "Celebración"}
 
-var unfold = strings.NewReplacer("\r\n ", "", "\r\n\t", "", "\n ", "", "\n\t", "", "\ufeff", "")
-
 // Read returns the holidays that a list lacks, as far as they fit within its limit. now is in the office's time zone.
 func Read(file []byte, now time.Time, list []week.Holiday, limit int) (Result, error) {
-	text := strings.TrimSpace(unfold.Replace(string(file)))
-	if strings.Count(strings.ToUpper(text), "\nBEGIN") > maxComponents {
-		err := fmt.Errorf("the calendar has more than %d entries; export one that has only the holidays", maxComponents)
-		return Result{}, refusal.Mark(err, "file", "calendar-size")
-	}
-	calendar, err := ics.ParseCalendar(strings.NewReader(text))
-	if err != nil || len(calendar.Events()) == 0 {
-		err = errors.New("the file is not a calendar with events; export one as iCalendar (.ics), and unpack it if it is a ZIP file")
-		return Result{}, refusal.Mark(err, "file", "calendar-file")
+	calendar, err := parse(file)
+	if err != nil {
+		return Result{}, err
 	}
 	r := newReader(calendar, now)
 	result, seen := Result{Skipped: map[Reason][]string{}}, map[week.Holiday]bool{}

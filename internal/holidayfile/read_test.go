@@ -43,7 +43,11 @@ func TestEvents(t *testing.T) {
 		{outlook + "20261231T120000|DURATION:PT6H|RRULE:FREQ=YEARLY;BYMONTHDAY=31;BYMONTH=12", "Dec 31 12:00-18:00"},
 		{"DTSTART;TZID=Europe/London:20270701T120000|DURATION:PT1H", "2027-07-01 13:00-14:00"},
 		{abroad + "|X-MICROSOFT-CDO-ALLDAYEVENT:TRUE", "2027-05-01"},
-		{abroad, "time-zone"},
+		{abroad, "2027-04-30 17:00-24:00; 2027-05-01 00:00-17:00"},
+		{"DTSTART;TZID=Nowhere:20270701T120000|DURATION:PT1H", "time-zone"},
+		{on + `20270501|X-APPLE-STRUCTURED-LOCATION;X-TITLE=Cafe "X":geo:1,2`, "2027-05-01"},
+		{"DTSTART" + strings.Repeat(";A=b", 200_000) + ":20270501", "unreadable"},
+		{on + "20270501|RRULE:FREQ=YEARLY;BYDAY=", "recurrence"},
 		{on + "20270228", "past"},
 		{on + "20300101", "distant"},
 		{on + "20270501|STATUS:CANCELLED", "cancelled"},
@@ -60,7 +64,7 @@ func TestEvents(t *testing.T) {
 			got = append(got, string(reason))
 		}
 		if err != nil || strings.Join(got, "; ") != c[1] {
-			t.Errorf("%s gives %q, %v; want %s", c[0], got, err, c[1])
+			t.Errorf("%.200s gives %q, %v; want %s", c[0], got, err, c[1])
 		}
 	}
 }
