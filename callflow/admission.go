@@ -162,6 +162,9 @@ func (e *Engine) route(ctx context.Context, c *call.Call, in *signaling.Invite, 
 	c.Party.Asserted = isAsserted(s.action, s.fromTrusted, c.Party.User)
 	e.identifyRelayed(c, in)
 	c.Step("number", call.OK, string(c.Target.Application))
+	if c.Row.Withheld && (c.Party.User != "" || c.Target.ShowsWithheld) { // its record will not be concealed
+		c.NoteCourse(store.CourseWithheld, "")
+	}
 	return e.PBXs.Admit(ctx, c)
 }
 

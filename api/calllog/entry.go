@@ -69,8 +69,8 @@ func isCall(first store.TracedLeg) bool {
 	switch first.Handler {
 	case store.ApplicationConference, "":
 		return !strings.HasSuffix(first.From, store.BrowserMark)
-	case store.ApplicationVoiceMail:
-		return len(first.Steps) > 0 // it leaves a message, and does not hear its own
+	case store.ApplicationVoiceMail: // only leaving a message is a call
+		return slices.ContainsFunc(first.Steps, func(s store.CallStep) bool { return store.Course(s.Outcome) == store.CourseUser })
 	case store.ApplicationPark, store.ApplicationPickup, store.ApplicationForwarding, store.ApplicationAgents, store.ApplicationNight:
 		return false
 	}

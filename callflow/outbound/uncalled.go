@@ -31,9 +31,6 @@ func (c callee) traceUnrung(why string) {
 // logUnrung puts the call into the user's call log, although no leg to its phones does.
 func (c callee) logUnrung() {
 	c.dialer.node.AddCourse(c.in.Room.FirstParty, store.CourseUser, c.user.Key())
-	if c.in.Caller.Withheld {
-		c.dialer.node.AddCourse(c.in.Room.FirstParty, store.CourseWithheld, "")
-	}
 }
 
 // log puts the group into the call log, if there is one. A queue's offers to its agents are part of one visit.

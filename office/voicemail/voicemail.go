@@ -60,9 +60,6 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	case feature.Feature == store.FeatureLeaveMessage:
 		v.Caller = new(a.callerOf(ctx, c, colleague))
 		c.NoteCourse(store.CourseUser, user.Key())
-		if c.Row.Withheld {
-			c.NoteCourse(store.CourseWithheld, "")
-		}
 	case a.Mailboxes.HasPIN(v.Box):
 	case colleague == user.Username, a.isListener(ctx, v.Box, colleague):
 		v.Open = true

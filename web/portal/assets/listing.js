@@ -6,6 +6,7 @@ import { t } from './i18n.js';
 
 const pageSize = 50;
 const maxRequests = 10; // for one page
+const fillTime = 1000; // ms, after which a slow search shows what it has found
 const typingPause = 250; // ms
 
 /**
@@ -124,12 +125,13 @@ export class Listing {
  * @returns {Promise<Page<any>>}
  */
 async function readPage(path, parameters, after) {
-  const items = [];
+  const items = [], began = Date.now();
   for (let requests = 1; ; requests++) {
     const page = await get(path + query({ ...parameters, after, limit: String(pageSize - items.length) }));
     items.push(...page.items);
     after = page.next;
-    if (!after || items.length >= pageSize || requests === maxRequests) return { ...page, items };
+    const enough = Date.now() - began < fillTime ? pageSize : 1;
+    if (!after || items.length >= enough || requests === maxRequests) return { ...page, items };
   }
 }
 

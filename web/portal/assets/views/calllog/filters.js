@@ -67,6 +67,7 @@ export function filterForm(page, { customer }, ...fields) {
     const days = chosen.period === 'days';
     if (days && to && from > to) throw new FieldError('to', t('The last day is before the first.'));
     history.replaceState(null, '', '#' + addressOf(page, { customer, ...chosen, ...days && { from, to } }));
+    target.classList.add('loading'); // until the next draw
     reload(); // not awaited, because a busy form would ignore the next choice
     return false;
   };

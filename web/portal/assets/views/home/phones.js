@@ -18,7 +18,7 @@ import { loadStatus, stopwatch } from '../groups/status.js';
  * @property {User[]} users
  * @property {{id: string, kind: string}[]} groups
  * @property {{application: string, customerId?: string}[]} numbers
- * @property {{calls: number, missed: number, outgoing: number}} [today] absent if it cannot be read
+ * @property {{calls: number, answered: number, missed: number, outgoing: number}} [today] absent if it cannot be read
  */
 
 /** @typedef {Office & {waiting: {since: string}[]}} Phones */

@@ -17,7 +17,7 @@ function stepsOf({ users, groups, numbers, today }) {
     { title: t('Add your employees'), says: t('Each gets an extension, a sign-in and a mailbox.'),
       done: users.length > 0, to: '/employees/new', action: t('Add an employee') },
     { title: t('Connect a phone'), says: t('Use a desk phone, an app or the browser.'),
-      done: !users.every(isOffline) || Boolean(today?.outgoing),
+      done: !users.every(isOffline) || Boolean(today?.outgoing || today?.answered),
       to: users.length > 0 ? path('employees', 'show', users[0].username) : '/employees', action: t('Set up a phone') },
     { title: t('Decide who takes calls'), says: t('Add a queue or a ring group, then a menu and opening hours if you want them.'),
       done: groups.length > 0, to: '/groups', action: t('Open groups and queues') },
