@@ -17,7 +17,6 @@ import (
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/refusal"
-	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -176,40 +175,4 @@ func userDestination(u store.SIPUser) v1.NumberDestination {
 
 func groupDestination(g store.Group) v1.NumberDestination {
 	return v1.NumberDestination{Kind: string(g.Kind), ID: string(g.ID), Name: g.Name}
-}
-
-// labelDestination is called for each row of a list, so it takes the replica, which does not wait for a distant database.
-func (h NumberResource) labelDestination(ctx context.Context, n *v1.AccessNumber) error {
-	if n.RoomID != "" {
-		n.Destination = &v1.NumberDestination{Kind: kindRoom, ID: n.RoomID}
-	}
-	if n.Forwarding == nil || n.CustomerID == "" {
-		return nil
-	}
-	contact, err := signaling.ReadContact(n.Forwarding.Contact)
-	if err != nil || !strings.EqualFold(contact.Host, h.realm) {
-		return nil // a telephone number, or another host
-	}
-	scope := store.Scope{CustomerID: store.CustomerID(n.CustomerID), AccountID: auth.CallerOf(ctx).Scope.AccountID}
-	escaped, _, _ := strings.Cut(contact.User, ";")
-	name, _ := url.PathUnescape(escaped) // nobody has the empty name
-	if name == store.NoDestination {
-		n.Destination = &v1.NumberDestination{Kind: kindNone}
-		return nil
-	}
-	if found, err := h.replica.FindGroups(ctx, scope, name); err == nil {
-		n.GroupID, n.GroupName, n.Destination = string(found[0].ID), found[0].Name, new(groupDestination(found[0]))
-		return nil
-	} else if !errors.Is(err, store.ErrNotFound) {
-		return err
-	}
-	switch user, err := findUser(ctx, h.replica, h.realm, scope, name); {
-	case err == nil:
-		n.Destination = new(userDestination(user))
-	case !errors.Is(err, store.ErrNotFound):
-		return err
-	case scope.AccountID == "": // otherwise it may be another account's
-		n.Destination = &v1.NumberDestination{Kind: kindNone}
-	}
-	return nil
 }

@@ -181,8 +181,9 @@ func (h NumberResource) ListNumbers(ctx context.Context, scope store.Scope, in *
 		return nil, err
 	}
 	out := rest.PageOf(page, rows, func(n store.AccessNumber) string { return string(n.ID) }, View)
+	destinations := h.newLabeller()
 	for i := range out.Body.Items {
-		if err := h.labelDestination(ctx, &out.Body.Items[i]); err != nil {
+		if err := destinations.label(ctx, &out.Body.Items[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -195,7 +196,7 @@ func (h NumberResource) getNumber(ctx context.Context, in *InNumber) (*rest.Repl
 		return nil, err
 	}
 	view := View(n)
-	if err := h.labelDestination(ctx, &view); err != nil {
+	if err := h.newLabeller().label(ctx, &view); err != nil {
 		return nil, err
 	}
 	return lookup.Labelled(ctx, h.store, view, numberLabels)
