@@ -146,7 +146,7 @@ func TestMeetingPageCaptions(t *testing.T) {
 
 	b.Open(n.API() + "/console/#/transcripts")
 	b.Type("input[type=search]", "no such words")
-	b.Shows("No transcripts match")
+	b.Shows("Nothing matches")
 	b.Reload()
 	b.Type("input[type=search]", "TONE 2")
 	b.Click("main", "Demo room")

@@ -106,7 +106,7 @@ func TestPortalPicksCustomers(t *testing.T) {
 	b.Click("dialog", "Upload")
 	b.Shows("The name of room two")
 	b.Type("[name=search]", "music")
-	b.Shows("No prompts match")
+	b.Shows("Nothing matches")
 }
 
 func TestPortalPicksAmongManyAccounts(t *testing.T) {

@@ -86,7 +86,7 @@ func TestCustomerRecordsPrompts(t *testing.T) {
 	b.Shows("Callers hear the built-in prompts")
 	b.Click("main", "Upload a prompt")
 	b.Choose("dialog [name=file]", text)
-	b.Shows("the file")
+	b.Shows("is not a sound file")
 	b.Choose("dialog [name=file]", file)
 	b.Holds("document.querySelector('dialog audio')?.duration > 0.9")
 	b.Click("dialog", "Upload")

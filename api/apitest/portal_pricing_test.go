@@ -73,7 +73,7 @@ func TestOperatorSetsPrices(t *testing.T) {
 	b.Hides("=1+2")
 	b.Click("tr[contains(.,'+43')]", "Remove")
 	answerDialog(b, "Remove")
-	b.Shows("No prefixes and destinations match")
+	b.Shows("Nothing matches")
 	b.Click("main", "History")
 	b.Shows("€0.025", "=1+2")
 
