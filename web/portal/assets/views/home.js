@@ -4,8 +4,6 @@ import { t } from '../i18n.js';
 import { head, panel, link, copy } from '../parts.js';
 import { between, money, span } from '../words.js';
 import { keptFor } from './calllog/kept.js';
-import { hasPhones, loadPhones, phoneTiles } from './home/phones.js';
-import { setupSteps } from './home/setup.js';
 import { live } from './live.js';
 import { joinButton } from './rooms/join.js';
 import { softphoneLink } from './self/user.js';
@@ -23,6 +21,12 @@ const standing = () => kept('', () => {
 let first = true, of;
 export const every = () => first ? 1 : 2000;
 
+/** loadPhones delays the first draw only briefly, because a slow link takes long for its modules. */
+function loadPhones() {
+  const loading = import('./home/index.js').then(module => module.load());
+  return first ? Promise.race([loading, new Promise(done => setTimeout(done, 300))]) : loading;
+}
+
 export async function load() {
   first = of !== me;
   const running = get('/conferences?newest=true&withoutCalls=true').then(async ({ items, fromNodes }) => ({
@@ -34,13 +38,13 @@ export async function load() {
 }
 
 export function draw({ states, more, from, rooms, accounts, usage, phones }) {
-  const office = phones && hasPhones(phones), onlyMeets = !office && rooms.length > 0, steps = phones && setupSteps(phones);
+  const { tiles, steps } = phones?.() ?? {}, onlyMeets = !tiles && rooms.length > 0;
   const next = rooms.filter(r => r.schedule?.next[0]).map(r => ({ ...r.schedule.next[0], room: r })).sort((a, b) => a.start < b.start ? -1 : 1).slice(0, 5);
   return [
     head(me.kind === 'person' ? t('Hello, {name}', { name: me.name }) : t('Home'), softphoneLink(),
       me.role !== 'readonly' && link('/rooms/new', t('New room'), { class: onlyMeets ? 'button main' : 'button' })),
     source(from),
-    office && phoneTiles(phones),
+    tiles,
     !onlyMeets && steps,
     rooms.length + states.length > 0 && h('section', { key: 'now' }, h('h2', null, t('On now')),
       states.length ? h('div', { class: 'cards' }, states.map(live)) : h('p', { class: 'empty' }, t('Nobody is in a conference. As soon as somebody calls, you see it here.')),

@@ -5,7 +5,6 @@ import { h } from '../../dom.js';
 import { FieldError } from '../../fielderrors.js';
 import { t } from '../../i18n.js';
 import { span } from '../search.js';
-import { outcomes } from './rows.js';
 
 /** @typedef {Record<string, string>} Filters */
 
@@ -46,8 +45,8 @@ const input = (filters, name, label, attributes) =>
 /** @param {Filters} filters */
 export const searchField = filters => input(filters, 'search', t('Name or number'), { type: 'search', maxlength: 100 });
 
-/** @param {Filters} filters */
-export const outcomeField = filters => choice(filters, 'outcome', t('Outcome'), [['', t('All')], ...Object.entries(outcomes)]);
+/** @type {(filters: Filters, outcomes: Record<string, string>) => unknown} */
+export const outcomeField = (filters, outcomes) => choice(filters, 'outcome', t('Outcome'), [['', t('All')], ...Object.entries(outcomes)]);
 
 /** @type {(filters: Filters, unbounded?: boolean) => unknown} */
 export const periodFields = (filters, unbounded = true) => [

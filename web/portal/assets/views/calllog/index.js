@@ -9,7 +9,7 @@ import { exportButtons, localZone } from '../billing/period.js';
 import { emptyList, isOperator, userLabel } from '../office/frame.js';
 import { addressOf, choice, filterForm, filtersOf, outcomeField, parametersOf, periodFields, searchField } from './filters.js';
 import { loadCustomer, top, withoutCustomer } from './frame.js';
-import { companyTable, directions, withRecordings } from './rows.js';
+import { companyTable, directions, outcomes, withRecordings } from './rows.js';
 
 export { open } from './filters.js';
 
@@ -44,7 +44,7 @@ export function draw(data) {
   return [
     top('call-log', t('Call log'), customer,
       page.items.length > 0 && exportButtons('/call-log/export', { ...parametersOf(filters), zone: localZone }, t('Call log'))),
-    filterForm('call-log', filters, searchField(filters), periodFields(filters), outcomeField(filters),
+    filterForm('call-log', filters, searchField(filters), periodFields(filters), outcomeField(filters, outcomes),
       choice(filters, 'direction', t('Direction'), [['', t('All')], ...Object.entries(directions)]),
       users.length > 0 && choice(filters, 'user', t('Employee'), sorted(users.map(user => [user.username, userLabel(user)]))),
       groups.length > 0 && choice(filters, 'group', t('Group'), sorted(groups.map(group => [group.id, group.name])))),

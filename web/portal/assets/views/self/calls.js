@@ -6,7 +6,7 @@ import { t } from '../../i18n.js';
 import { Listing } from '../../listing.js';
 import { head } from '../../parts.js';
 import { filterForm, filtersOf, outcomeField, parametersOf, periodFields, searchField } from '../calllog/filters.js';
-import { userTable, withRecordings } from '../calllog/rows.js';
+import { outcomes, userTable, withRecordings } from '../calllog/rows.js';
 import { ownName } from './user.js';
 
 export { open } from '../calllog/filters.js';
@@ -25,7 +25,7 @@ export async function load(...rest) {
 /** @param {Awaited<ReturnType<typeof load>>} data */
 export const draw = ({ user, filters, page }) => [
   head(t('Call history'), button(t('Refresh'), () => true)),
-  filterForm('my-calls', filters, searchField(filters), periodFields(filters, false), outcomeField(filters)),
+  filterForm('my-calls', filters, searchField(filters), periodFields(filters, false), outcomeField(filters, outcomes)),
   userTable(page.items, user,
     page.next ? t('No match among the newer calls. The next page searches older ones.') : t('No call matches these filters.'), true),
   listing.pager(page),
