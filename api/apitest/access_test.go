@@ -204,6 +204,7 @@ func queries(d tenantData) map[string]string {
 	for _, k := range sheets.Kinds {
 		all["import-"+k.Name] = "?dryRun=true"
 	}
+	all["import-contacts"] += "&customer=" + string(d.customer.ID)
 	return all
 }
 

@@ -104,7 +104,7 @@ func splitCallerID(text string) (name, number string) {
 
 // checkCallerID looks up the number in another system's row. That system may have presented any, but a SIP user cannot.
 func (p *plan) checkCallerID(ctx context.Context, d Draft, s *step) error {
-	if !p.lenient || s.Cell("number") == "" {
+	if !p.kind.hasUsers() || !p.lenient || s.Cell("number") == "" {
 		return nil
 	}
 	owned, err := d.OwnsNumber(ctx, s.Cell("account"), s.Cell("number"))
