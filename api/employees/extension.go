@@ -3,6 +3,7 @@ package employees
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -29,7 +30,7 @@ func (h resource) defaults(ctx context.Context, c store.Customer, _ *lookup.InCu
 
 func (h resource) freeExtension(ctx context.Context, c store.CustomerID) (string, error) {
 	office, err := h.store.Office(ctx, c)
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrNotFound) { // a new customer has the default settings
 		return "", err
 	}
 	ofUsers, others, err := h.store.Extensions(ctx, c)

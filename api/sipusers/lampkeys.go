@@ -2,6 +2,7 @@ package sipusers
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 
@@ -23,7 +24,7 @@ func (h deviceResource) checkLampKeys(ctx context.Context, username string, keys
 		return err
 	}
 	settings, err := h.store.Office(ctx, customer)
-	if err != nil {
+	if err != nil && !errors.Is(err, store.ErrNotFound) { // a new customer has the default settings
 		return err
 	}
 	known, others, err := h.store.Extensions(ctx, customer)
