@@ -40,6 +40,7 @@ func userKind() *kind {
 		view: func(s *session, o *object, view body) {
 			o.customer = cmp.Or(o.customer, s.state.customerOf(view.text("accountId")))
 			o.values["voice-mail"] = cmp.Or(view.text("voiceMail"), "default")
+			o.values["record-calls"] = cmp.Or(view.text("recordCalls"), "on-demand")
 		},
 		complete: completeUsers,
 		request: func(s *session, e *entry, r *request) {
