@@ -133,22 +133,18 @@ func TestNumberNamesItsGroup(t *testing.T) {
 		{"operator", "PUT /sip-users/bob", `{` + loginOfOne + `}`, 200, ""},
 		{"customer", "POST /groups", `{"account":"account one","name":"sales","extension":"200","members":["bob"]}`, 201, ""},
 	})
-	for _, c := range []struct{ number, account, contact, group string }{
-		{"4989123451", "account one", "sip:200@conclave", "sales"},
-		{"4989123452", "account one", "sip:Sales@conclave", "sales"},
-		{"4989123453", "account one", "sip:bob@conclave", ""},
-		{"4989123454", "account one", "sip:200@pbx.test", ""},
-		{"4989123455", "account two", "sip:200@conclave", ""},
+	for _, c := range []struct{ number, account, contact, want string }{
+		{"4989123451", "account one", "sip:200@conclave", `"groupName":"sales"`},
+		{"4989123452", "account one", "sip:Sales@conclave", `"groupName":"sales"`},
+		{"4989123453", "account one", "sip:bob@conclave", `"account one","destination":{"kind":"user","id":"bob"`},
+		{"4989123454", "account one", "sip:200@pbx.test", `"account one"}`},
+		{"4989123455", "account two", "sip:200@conclave", `"account two","destination":{"kind":"none"}`},
 	} {
 		body := `{"number":"+` + c.number + `","forwarding":{"account":"` + c.account + `","contact":"` + c.contact + `"}}`
-		want := `"accountName":"` + c.account + `"}`
-		if c.group != "" {
-			want = `"groupName":"` + c.group + `"`
-		}
 		f.exchanges([]exchange{
 			{"operator", "POST /numbers", body, 201, ""},
-			{"operator", "GET /numbers/+" + c.number, "", 200, want},
-			{"operator", "GET /numbers?search=" + c.number, "", 200, want},
+			{"operator", "GET /numbers/+" + c.number, "", 200, c.want},
+			{"operator", "GET /numbers?search=" + c.number, "", 200, c.want},
 		})
 	}
 }

@@ -41,6 +41,9 @@ func TestEachChangeIsAudited(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
 	f.leaveMessage()
+	f.exchanges([]exchange{
+		{"operator", "POST /groups", `{"account":"account two","name":"main","kind":"hours","hours":{"zone":"UTC"}}`, 201, ""},
+	})
 	operations := f.operations()
 	names := slices.Sorted(maps.Keys(operations))
 	slices.SortStableFunc(names, func(a, b string) int { return strings.Index(b, "GET") - strings.Index(a, "GET") }) // reads run before removals
@@ -50,6 +53,7 @@ func TestEachChangeIsAudited(t *testing.T) {
 			continue
 		}
 		method, path, _ := strings.Cut(name, " ")
+		path = strings.Replace(path, "{group}/calendar", "main/calendar", 1)
 		exports := strings.Contains(path, "export") || strings.HasSuffix(path, "corrections") || strings.HasSuffix(path, "audio") ||
 			strings.HasSuffix(path, "{video}") || strings.Contains(path, "{transcript}/") || strings.HasSuffix(path, "film/captions")
 		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") ||
