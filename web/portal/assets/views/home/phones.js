@@ -17,7 +17,7 @@ import { loadStatus, stopwatch } from '../groups/status.js';
  * @typedef {object} Office
  * @property {User[]} users
  * @property {{id: string, kind: string}[]} groups
- * @property {{application: string, customerId?: string}[]} numbers
+ * @property {{application: string, customerId?: string, destination?: {kind: string}}[]} numbers
  * @property {{calls: number, answered: number, missed: number, outgoing: number}} [today] absent if it cannot be read
  */
 
