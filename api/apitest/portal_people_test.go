@@ -1,6 +1,7 @@
 package apitest
 
 import (
+	"fmt"
 	"io"
 	"mime/quotedprintable"
 	"net/http"
@@ -53,6 +54,7 @@ func TestAPersonsFirstDay(t *testing.T) {
 	f := newFixture(t, false)
 	letters := f.withMail(t)
 	b := browser.Start(t)
+	b.OnLoad(fmt.Sprintf("Date.now = () => %d", f.clock.Now().UnixMilli())) // the page compares the invitation's end with it
 	b.Open(f.server.URL + portal.Prefix + "#/people")
 	b.Type("[name=email]", f.one.person.Email)
 	b.Type("[name=password]", "a wrong password")

@@ -46,5 +46,5 @@ func TestPortalOpensAScriptThatCannotBeChecked(t *testing.T) {
 			? Promise.resolve(new Response('{"detail":"timeout"}', { status: 422 })) : fetch(url, options);
 	}`)
 	b.visit("applications/new/attendant")
-	b.Shows("not checked: Timeout", "Add application")
+	b.Shows("not checked: timeout", "Add application")
 }
