@@ -76,5 +76,6 @@ function daysOf(v) {
 export function holidayEntry(v) {
   const from = v.from || '00:00', to = v.to?.replace('00:00', '') || '24:00';
   if (to <= from) throw new FieldError('to', t('Choose a later date or time.'));
-  return `${daysOf(v)} ${from}-${to} (${v.name.replaceAll('(', '[').replaceAll(')', ']')})`;
+  const times = v.part === 'part' ? ` ${from}-${to}` : '';
+  return `${daysOf(v)}${times} (${v.name.replaceAll('(', '[').replaceAll(')', ']')})`;
 }
