@@ -23,7 +23,7 @@ export const every = () => first ? 1 : 2000;
 
 /** loadPhones delays the first draw only briefly, because a slow link takes long for its modules. */
 function loadPhones() {
-  const loading = import('./home/index.js').then(module => module.load());
+  const loading = import('./home/index.js').then(module => module.load(), () => undefined); // the rest works without it
   return first ? Promise.race([loading, new Promise(done => setTimeout(done, 300))]) : loading;
 }
 
