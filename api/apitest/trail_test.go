@@ -41,6 +41,7 @@ func TestEachChangeIsAudited(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
 	f.leaveMessage()
+	f.recordCallOf("bob")
 	f.exchanges([]exchange{
 		{"operator", "POST /groups", `{"account":"account two","name":"main","kind":"hours","hours":{"zone":"UTC"}}`, 201, ""},
 	})
@@ -54,6 +55,9 @@ func TestEachChangeIsAudited(t *testing.T) {
 		}
 		method, path, _ := strings.Cut(name, " ")
 		path = strings.Replace(path, "{group}/calendar", "main/calendar", 1)
+		if op.OperationID == "download-user-recording" { // bob is of customer one
+			path = fillIn(path, f.one)
+		}
 		exports := strings.Contains(path, "export") || strings.HasSuffix(path, "corrections") || strings.HasSuffix(path, "audio") ||
 			strings.HasSuffix(path, "{video}") || strings.Contains(path, "{transcript}/") || strings.HasSuffix(path, "film/captions")
 		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") ||
