@@ -126,7 +126,7 @@ func newManagersFirstDay(t *testing.T, width int64) {
 	}
 	answered := dial(2, "1")
 	agent.Click("main", "Answer")
-	agent.Shows("Recording")
+	agent.Shows("This call is being recorded.")
 	agent.Hears(tone.Caller(2))
 	must(t, answered.Hears(ctx, pageTone, time.Second))
 	must(t, answered.Hangup(ctx))
