@@ -12,7 +12,7 @@ import (
 const InHTML = `data-(?:text|label)="([^"]+)"`
 
 var (
-	entry       = regexp.MustCompile(`(?m)^  '([^']+)': '(.+)',$`)
+	entry       = regexp.MustCompile(`(?m)^  '((?:[^'\\]|\\.)+)':\s+'(.+)',$`)
 	placeholder = regexp.MustCompile(`\{\w*\}`)
 	pluralForm  = regexp.MustCompile(`\.(zero|two|few|many)$`) // which English lacks
 )
@@ -32,16 +32,26 @@ func CataloguesAgree(t *testing.T) {
 		t.Fatalf("found only the catalogues %v", files)
 	}
 	for _, file := range files {
-		texts := catalogue(t, file)
-		for key, want := range english {
-			if got, found := texts[key]; !found || !slices.Equal(placeholders(got), placeholders(want)) {
-				t.Errorf("%s: %s is missing, or has other placeholders than %q", file, key, want)
+		Translates(t, english, file)
+	}
+}
+
+// Translates checks that the files that match a pattern together have the keys and placeholders of the English texts.
+func Translates(t *testing.T, english map[string]string, pattern string) {
+	t.Helper()
+	files, _ := filepath.Glob(pattern) // without any, all texts are missing
+	texts := map[string]string{}
+	for _, file := range files {
+		for key, text := range catalogue(t, file) {
+			if _, found := english[pluralForm.ReplaceAllString(key, "")]; !found || texts[key] != "" {
+				t.Errorf("%s: %q is unused or repeated", file, key)
 			}
+			texts[key] = text
 		}
-		for key := range texts {
-			if _, found := english[pluralForm.ReplaceAllString(key, "")]; !found {
-				t.Errorf("%s: English has no %s", file, key)
-			}
+	}
+	for key, want := range english {
+		if got, found := texts[key]; !found || !slices.Equal(placeholders(got), placeholders(want)) {
+			t.Errorf("%s: %q is missing, or has other placeholders than in English", pattern, key)
 		}
 	}
 }
@@ -63,7 +73,7 @@ func catalogue(t *testing.T, file string) map[string]string {
 	for _, m := range matches(t, file, entry) {
 		texts[m[1]] = m[2]
 	}
-	if lines := matches(t, file, regexp.MustCompile(`(?m)^ +[^ /]`)); len(lines) != len(texts) {
+	if lines := matches(t, file, regexp.MustCompile(`(?m)^  [^ /]`)); len(lines) != len(texts) {
 		t.Errorf("%s has %d texts in %d lines: write each key once, as 'key': 'text',", file, len(texts), len(lines))
 	}
 	return texts
