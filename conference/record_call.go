@@ -12,9 +12,9 @@ import (
 
 // callRecorder starts and ends the recordings that the parties of a bridge request. The conference's lock guards it.
 type callRecorder struct {
-	// halted has the presses of each party when the API stopped a recording, or the disk failed. Only another press or another party
+	// halted has the request of each party when the API stopped a recording, or the disk failed. Only another press or another party
 	// starts the next one. It is nil before that.
-	halted map[store.ParticipantID]uint32
+	halted map[store.ParticipantID]roster.RecordRequest
 }
 
 // follow returns the events that bring the recording in line with the parties. It runs in the same step as the events before it, so
@@ -50,15 +50,16 @@ func haltsRecording(e roster.Event) bool {
 }
 
 func (k *callRecorder) halt(both roster.Parties) {
-	k.halted = map[store.ParticipantID]uint32{}
+	k.halted = map[store.ParticipantID]roster.RecordRequest{}
 	for _, p := range both {
-		k.halted[p.Participant] = p.Leg.Record.Pressed
+		k.halted[p.Participant] = p.Leg.Record
 	}
 }
 
 func (k *callRecorder) isHalted(both roster.Parties) bool {
 	for _, p := range both {
-		if pressed, known := k.halted[p.Participant]; !known || p.Leg.Record.Pressed > pressed {
+		// A hairpin stays the same participant when the call is transferred beyond it.
+		if was, known := k.halted[p.Participant]; !known || p.Leg.Record.User != was.User || p.Leg.Record.Pressed > was.Pressed {
 			return false
 		}
 	}
@@ -78,7 +79,12 @@ func callName(r *roster.Roster, both roster.Parties) string {
 	if r.Member(both[1].Participant).Moderates() {
 		slices.Reverse(both[:])
 	}
-	name := func(p roster.Party) string { return cmp.Or(store.LocalName(p.User), r.Member(p.Participant).Caller) }
+	name := func(p roster.Party) string {
+		if p.Withheld {
+			return store.Anonymous
+		}
+		return cmp.Or(store.LocalName(p.User), r.Member(p.Participant).Caller)
+	}
 	return name(both[0]) + " to " + name(both[1])
 }
 

@@ -54,6 +54,11 @@ func TestEmployeesHearOnlyTheirOwnCalls(t *testing.T) {
 			t.Errorf("%s gets %s: %d %s", c.token, c.path, status, text)
 		}
 	}
+	for _, path := range []string{one, ofCall} {
+		if _, text := f.ask("mia", "GET", rest.Prefix+"/sip-users/bob"+path, ""); !strings.Contains(text, `"roomName":"Phone call"`) {
+			t.Errorf("a user is told the parties: %s", text)
+		}
+	}
 	orders := backend.NewRemoteCommands(f.store, oneRoom{f.one.room}, f.clock).WithSIPUsers(auth.SIPUsers{})
 	for name, want := range map[string]bool{"mia": true, "max": false, "other": false} {
 		if err := orders.MayHear(rpc.WithToken(t.Context(), f.tokens[name]), r.ID, g.Path); (err == nil) != want {

@@ -65,7 +65,14 @@ func (h userRecordings) list(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return rest.PageOf(page, rows, func(r store.Recording) string { return string(r.ID) }, View), nil
+	view := func(r store.Recording) v1.Recording { return View(withoutParties(r)) }
+	return rest.PageOf(page, rows, func(r store.Recording) string { return string(r.ID) }, view), nil
+}
+
+// withoutParties hides a recording's name, which may have the private number that a colleague forwards calls to.
+func withoutParties(r store.Recording) store.Recording {
+	r.RoomName = "Phone call"
+	return r
 }
 
 // find gives the same error for a colleague's recording as for a missing one. Any account of the customer may have paid for the call.
@@ -78,7 +85,7 @@ func (h userRecordings) find(ctx context.Context, user string, id store.Recordin
 	if errors.Is(err, store.ErrNotFound) || err == nil && !slices.Contains(r.Users[:], u.Key()) {
 		return store.Recording{}, nil, fmt.Errorf("recording %s: %w", id, store.ErrNotFound)
 	}
-	return r, segments, err
+	return withoutParties(r), segments, err
 }
 
 func (h userRecordings) get(ctx context.Context, in *struct {
