@@ -131,7 +131,7 @@ func (c change) writeUser(ctx context.Context, d *drafts.Draft) (store.SIPUser, 
 	if c.name != old.Name() && !old.Shared {
 		edit.Name = &c.name
 	}
-	if old.User.Email == old.Person.Email && !old.Shared { // otherwise voice messages have an address of their own, or none
+	if old.User.Email == old.Person.Email { // otherwise voice messages have an address of their own, or none
 		edit.Email = &c.email
 	}
 	if err := editUser(ctx, d, old.User, edit); err != nil {

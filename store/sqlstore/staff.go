@@ -72,6 +72,9 @@ func (s *Store) StaffEntry(ctx context.Context, c store.CustomerID, realm, name 
 	} else if len(entries) == 0 {
 		return store.StaffEntry{}, fmt.Errorf("%s: %w", doing, store.ErrNotFound)
 	}
+	if byPhone := refs[0].name == "b"; byPhone && entries[0].Shared {
+		return store.StaffEntry{}, fmt.Errorf("%w %s: several people share this phone; give an e-mail address", store.ErrInvalid, doing)
+	}
 	return entries[0], nil
 }
 
