@@ -99,6 +99,9 @@ func (h NumberResource) ledTo(
 	switch {
 	case b.Room != "":
 		room, err := h.room(ctx, payer, b.Room)
+		if err == nil && n.Application == store.ApplicationForward && auth.CallerOf(ctx).Scope.CustomerID != "" {
+			err = h.checkSoleAccount(ctx, payer)
+		}
 		n.Application, n.RoomID, n.Forwarding = store.ApplicationConference, room.ID, store.Forwarding{}
 		return n, v1.NumberDestination{Kind: kindRoom, ID: string(room.ID), Name: room.Name}, err
 	case b.User != "":
@@ -117,6 +120,17 @@ func (h NumberResource) ledTo(
 	n.Application, n.RoomID, n.EarlyMedia = store.ApplicationForward, "", false
 	n.Forwarding.AccountID, n.Forwarding.Contact = payer.ID, "sip:"+name+"@"+h.realm
 	return n, to, nil
+}
+
+// checkSoleAccount keeps a customer from moving a number to another of its accounts by way of a room. Once that room is removed, the
+// number asks for codes, and any room's account pays.
+func (h NumberResource) checkSoleAccount(ctx context.Context, payer store.Account) error {
+	accounts, err := h.store.ListAccounts(ctx, store.Scope{CustomerID: payer.CustomerID}, store.Page{Limit: 2})
+	if err != nil || len(accounts) == 1 {
+		return err
+	}
+	return refusal.Mark(problem.New(http.StatusUnprocessableEntity,
+		"room: the customer has several accounts, so only the operator can lead this number to a room"), "room", "room-needs-operator")
 }
 
 func (h NumberResource) room(ctx context.Context, payer store.Account, idOrName string) (store.Room, error) {

@@ -88,8 +88,7 @@ func testOwnNumbers(f *fixture) {
 	f.must(f.s.CreateAccessNumber(ctx, n))
 	got, err := f.s.AccessNumberByNumber(ctx, n.Number)
 	f.equal(got, err, n)
-	f.is(f.s.DeleteRoom(ctx, f.own, r.ID), store.ErrInUse)
-	f.must(f.s.DeleteRoom(ctx, everything, r.ID))
+	f.must(f.s.DeleteRoom(ctx, f.own, r.ID))
 	n.RoomID = ""
 	got, err = f.s.AccessNumberByNumber(ctx, n.Number)
 	f.equal(got, err, n)

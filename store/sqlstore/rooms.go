@@ -130,9 +130,6 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 			return q.gone(store.ErrNotFound)
 		case len(open) > 0:
 			return refusal.Mark(fmt.Errorf("%w: it has an active conference; end it first", store.ErrInUse), "", "conference-active")
-		case len(numbers) > 0 && sc.CustomerID != "": // the number would lose its payer, which only the operator may change
-			err := fmt.Errorf("%w: the number %s leads to it; give that another destination first", store.ErrInUse, numbers[0].Number)
-			return refusal.Mark(err, "", "room-has-number", "number", numbers[0].Number)
 		}
 		counts := countChanges{}
 		for _, n := range numbers { // they will ask for codes
