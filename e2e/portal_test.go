@@ -54,7 +54,7 @@ func TestPortal(t *testing.T) {
 	b.Click("nav", "Home")
 	b.Shows("1 person", "speaks")
 	picture("live")
-	b.Evaluate("document.querySelector('.card').click()")
+	b.Evaluate("document.querySelector('.card[href*=conferences]').click()")
 	b.Shows("Participants", "caller0", "speaks")
 	b.Click("main", "Record")
 	b.Shows("recorded", "Stop recording")

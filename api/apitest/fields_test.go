@@ -17,6 +17,7 @@ var withoutATable = map[string]string{
 	"a step of signing in":                "set-authenticator choose-password change-password sign-in-by-provider",
 	"the state of a phone or a mailbox":   "put-agent-login put-night-key edit-voice-message put-mailbox-pin put-mailbox-listeners",
 	"it chooses a number's destination":   "put-number-destination",
+	"it edits a person and a SIP user":    "add-employee edit-employee",
 	"it links a room to a person":         "set-room-owner",
 }
 

@@ -65,8 +65,11 @@ func TestSearchIsNotIgnored(t *testing.T) {
 			continue
 		}
 		lists++
-		path = rest.Prefix + strings.TrimPrefix(path, rest.Prefix)
-		if page := put[v1.Page[any]](f, http.StatusOK, http.MethodGet, path+"?search=nothing", ""); len(page.Items) > 0 {
+		path = rest.Prefix + strings.TrimPrefix(path, rest.Prefix) + "?search=nothing"
+		if strings.Contains(path, "/call-log") {
+			path += "&customer=" + string(f.one.customer.ID)
+		}
+		if page := put[v1.Page[any]](f, http.StatusOK, http.MethodGet, path, ""); len(page.Items) > 0 {
 			t.Errorf("%s: %v", path, page.Items)
 		}
 	}

@@ -54,8 +54,8 @@ type origins map[store.ParticipantID]member.Origin
 func (o origins) Origins([]store.ParticipantID) map[store.ParticipantID]member.Origin { return o }
 
 // withoutDatabase is withConference, followed by a database outage.
-func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
-	f, c, guest = withConference(t, func(f *fixture) conference.Store { return f.journal })
+func withoutDatabase(t *testing.T, prepare ...func(*fixture)) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
+	f, c, guest = withConference(t, func(f *fixture) conference.Store { return f.journal }, prepare...)
 	f.must(f.store.Close())
 	return f, c, guest
 }
@@ -210,7 +210,10 @@ func TestOperationsNameTheDatabase(t *testing.T) {
 }
 
 func operationsNameTheDatabase(t *testing.T, known bool) {
-	f, _, _ := withoutDatabase(t)
+	f, _, _ := withoutDatabase(t, func(f *fixture) {
+		f.must(f.store.PutSIPUser(t.Context(), store.SIPUser{Username: "bob", Realm: "conclave", AccountID: f.one.account.ID, Extension: "101",
+			HA1MD5: strings.Repeat("a", 32), HA1SHA256: strings.Repeat("b", 64)}))
+	})
 	d := f.config.Database
 	for name, op := range f.operations() {
 		d.SetAvailable(!known)

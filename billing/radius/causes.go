@@ -28,6 +28,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseBlocked:       {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
 	store.CauseBadCode:       {rfc2866.AcctTerminateCause_Value_UserError, 21},          // call rejected
 	store.CauseRefused:       {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected
+	store.CauseCallerBlocked: {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected
 	store.CauseNoInput:       {rfc2866.AcctTerminateCause_Value_IdleTimeout, 31},        // normal, unspecified
 	store.CauseLimit:         {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 42}, // congestion
 	store.CauseLost:          {rfc2866.AcctTerminateCause_Value_LostCarrier, 41},        // temporary failure

@@ -86,12 +86,11 @@ func (s *Store) BlockedAmong(ctx context.Context, c store.CustomerID, patterns [
 
 // deletePhoneBook is for a customer's removal, after which nobody could remove these data of third parties.
 func deletePhoneBook(ctx context.Context, q tx, c store.CustomerID) error {
+	p := &pipeline{manyRows: q.manyRows}
 	for _, table := range []entity{contacts, blockedCallers} {
 		q.watch(ctx, table, "customer_id", c)
-		if _, err := q.ExecContext(ctx, "DELETE FROM "+string(table)+" WHERE customer_id = $1", c); err != nil {
-			return err
-		}
+		p.exec("DELETE FROM "+string(table)+" WHERE customer_id = $1", c)
 		changed(q, table, c)
 	}
-	return nil
+	return q.session.precede(ctx, p)
 }

@@ -27,7 +27,7 @@ func TestLongCopyLogsProgress(t *testing.T) {
 	log := make(lines, 100)
 	c.s.logger, c.copier.progressEvery = log.logger(), 0
 	c.must(c.copier.All(t.Context(), time.Now()))
-	if line := <-log; !strings.Contains(line, "copying") || !strings.Contains(line, "table=customer number=1 of=24 rows=1") {
+	if line := <-log; !strings.Contains(line, "copying") || !strings.Contains(line, "table=customer number=1 of=26 rows=1") {
 		t.Error(line)
 	}
 }
