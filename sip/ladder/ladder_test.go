@@ -92,14 +92,18 @@ func TestMessagesOfACall(t *testing.T) {
 	seen(false, sip("leg", "486 Busy\x1b Here / INVITE 7"))
 	seen(true, sip("leg", "ACK 7"))
 	seen(true, sip("a@b", "BYE 2"))
+	second := l.Take(false)
 	if l.Settled() {
 		t.Error("settled before the response to the BYE")
 	}
 	seen(false, sip("a@b", "200 OK / BYE 2"))
+	if l.Settled() {
+		t.Error("settled before the last messages are taken")
+	}
+	last := l.Take(true)
 	if !l.Settled() {
 		t.Error("not settled")
 	}
-	last := l.Take(true)
 	l.Close()
 	seen(false, sip("a@b", "BYE 3"))
 	want := `<caller INVITE (PCMA PCMU opus) x2
@@ -112,7 +116,7 @@ func TestMessagesOfACall(t *testing.T) {
 >caller BYE
 <caller BYE 200 OK
 `
-	if got := told(t, first, last); got != want {
+	if got := told(t, first, second, last); got != want {
 		t.Errorf("%s", got)
 	}
 	if strings.Contains(first+last, "secret") {

@@ -132,14 +132,14 @@ func (l *Log) Take(end bool) string {
 	return p.encode()
 }
 
-// Settled reports whether all dialogs have ended.
+// Settled reports whether all dialogs have ended, and their messages have been taken.
 func (l *Log) Settled() bool {
 	if l == nil {
 		return true
 	}
 	l.tracker.mu.Lock()
 	defer l.tracker.mu.Unlock()
-	return !slices.ContainsFunc(l.dialogs, func(d *dialog) bool { return !d.over() })
+	return len(l.first)+len(l.last) == 0 && !slices.ContainsFunc(l.dialogs, func(d *dialog) bool { return !d.over() })
 }
 
 // Close ends the log.
