@@ -80,10 +80,13 @@ func callName(r *roster.Roster, both roster.Parties) string {
 		slices.Reverse(both[:])
 	}
 	name := func(p roster.Party) string {
-		if p.Withheld {
+		switch {
+		case p.Withheld:
 			return store.Anonymous
+		case p.User != "":
+			return cmp.Or(p.Name, store.LocalName(p.User))
 		}
-		return cmp.Or(store.LocalName(p.User), r.Member(p.Participant).Caller)
+		return r.Member(p.Participant).Caller
 	}
 	return name(both[0]) + " to " + name(both[1])
 }

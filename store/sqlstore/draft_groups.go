@@ -40,10 +40,10 @@ func (p groupDraft) checkUnique(g store.Group) error {
 	}
 	extension := key{string(g.CustomerID), g.Extension}
 	if user, taken := firstOf(p.d.byExtension.rows(extension)); taken {
-		return errExtensionTaken(g.Extension, "SIP user", user.Username)
+		return errUsersExtension(g.Extension, user)
 	}
 	if other, taken := firstOf(p.d.groupsByExtension.rows(extension)); taken && other.ID != g.ID {
-		return errExtensionTaken(g.Extension, "group", other.Name)
+		return errGroupsExtension(g.Extension, other.Name)
 	}
 	return nil
 }

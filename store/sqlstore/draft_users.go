@@ -163,11 +163,11 @@ func (p *userDraft) claimExtension(old store.SIPUser, u *store.SIPUser) error {
 	group, taken := firstOf(p.groupsByExtension.rows(k))
 	for other := range p.byExtension.rows(k) {
 		if other.Address() != old.Address() {
-			return errExtensionTaken(u.Extension, "SIP user", other.Username)
+			return errUsersExtension(u.Extension, other)
 		}
 	}
 	if taken {
-		return errExtensionTaken(u.Extension, "group", group.Name)
+		return errGroupsExtension(u.Extension, group.Name)
 	}
 	return nil
 }
@@ -192,7 +192,7 @@ func (p *userDraft) checkName(old, u store.SIPUser) error {
 		if other, found := firstOf(p.byExtension.rows(k)); found && other.Address() != old.Address() {
 			return refusal.Mark(
 				fmt.Errorf("%w: %s is the extension of the SIP user %s; choose another name", store.ErrConflict, name, other.Username),
-				"username", "taken-by", "name", other.LocalName())
+				"username", "taken-by", "name", cmp.Or(other.Name, other.LocalName()))
 		}
 	}
 	if taken {

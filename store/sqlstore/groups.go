@@ -54,12 +54,12 @@ func extensionFree(ctx context.Context, q tx, g store.Group) error {
 		return err
 	}
 	if len(users) > 0 {
-		return errExtensionTaken(g.Extension, "SIP user", users[0].Username)
+		return errUsersExtension(g.Extension, users[0])
 	}
 	others, err := rows(ctx, q, scanValue[string], "SELECT name FROM call_group WHERE customer_id = $1 AND extension = $2 AND id <> $3",
 		g.CustomerID, g.Extension, g.ID)
 	if len(others) > 0 {
-		return errExtensionTaken(g.Extension, "group", others[0])
+		return errGroupsExtension(g.Extension, others[0])
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -93,7 +94,15 @@ func (s *Store) SearchSIPUsers(ctx context.Context, search store.UserSearch) ([]
 	return all(ctx, s, "search SIP users", scanUser, query, search.Customer, search.Realm, "%"+likeEscaper.Replace(search.Text)+"%", search.Key)
 }
 
-func errExtensionTaken(extension, kind, name string) error {
-	return refusal.Mark(fmt.Errorf("%w: the %s %s has the extension %s; choose another", store.ErrConflict, kind, name, extension),
-		"extension", "taken-by", "name", store.LocalName(name))
+func errUsersExtension(extension string, u store.SIPUser) error {
+	return errExtensionTaken(extension, "SIP user "+u.Username, cmp.Or(u.Name, u.LocalName()))
+}
+
+func errGroupsExtension(extension, group string) error {
+	return errExtensionTaken(extension, "group "+group, group)
+}
+
+func errExtensionTaken(extension, holder, displayName string) error {
+	return refusal.Mark(fmt.Errorf("%w: the %s has the extension %s; choose another", store.ErrConflict, holder, extension),
+		"extension", "taken-by", "name", displayName)
 }

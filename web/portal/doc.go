@@ -24,6 +24,7 @@
 //	api.js      the API: get, post, put, edit, remove, all
 //	socket.js   the API's WebSocket for commands and events, which the switchboard uses instead
 //	style.css   colours, typography and component styles
+//	calls.css   the styles of the call log and the switchboard
 //
 // Forms take their inputs from the tables of package fields: tables.go writes them into tables.js, and catalogue.js makes the inputs.
 //

@@ -50,7 +50,9 @@ export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
       [t('Time|duration'), u => span(u.durationSeconds), 'number'],
       ...rooms.some(u => u.videoSeconds > 0) ? [[t('Video'), u => span(u.videoSeconds ?? 0), 'number']] : [],
       [t('Charged'), u => money(u.amount, u.currency), 'number'],
-    ], rooms.map(u => ({ id: u.roomId + u.currency, ...u })), '')),
+    ], rooms.map(u => ({ id: u.roomId + u.currency, ...u })), ''),
+    rooms.some(u => !u.roomId) && h('p', { class: 'soft' },
+      t('A phone call counts again each time it is passed on, as from a menu to a queue. The call log counts it once.'))),
   ];
 }
 

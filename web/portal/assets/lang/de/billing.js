@@ -125,6 +125,8 @@ export default {
   'Usage {month}': 'Nutzung {month}',
   'By room': 'Nach Raum',
   'The {number} rooms with the highest charges': 'Die {number} Räume mit den höchsten Kosten',
+  'A phone call counts again each time it is passed on, as from a menu to a queue. The call log counts it once.':
+    'Ein Anruf zählt bei jeder Weiterleitung erneut, etwa vom Menü zur Warteschlange. Die Anrufliste zählt ihn einmal.',
   'Calls without a room': 'Anrufe ohne Raum',
   'With SIP users': 'Mit SIP-Benutzern',
   'blocked': 'gesperrt',

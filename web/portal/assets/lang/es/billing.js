@@ -125,6 +125,8 @@ export default {
   'Usage {month}': 'Consumo de {month}',
   'By room': 'Por sala',
   'The {number} rooms with the highest charges': 'Las {number} salas con mayores cargos',
+  'A phone call counts again each time it is passed on, as from a menu to a queue. The call log counts it once.':
+    'Una llamada cuenta de nuevo cada vez que se pasa, como de un menú a una cola. El registro de llamadas la cuenta una vez.',
   'Calls without a room': 'Llamadas sin sala',
   'With SIP users': 'Con usuarios SIP',
   'blocked': 'bloqueado',
