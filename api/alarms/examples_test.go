@@ -86,7 +86,7 @@ func examples(t *testing.T) []topic {
 		{"Standby sites", "operator/standby-sites.md#check", slices.Concat(
 			StandbyAlarms("munich", v1.Standby{Site: "berlin", LagSeconds: 9, Calls: 800, Room: new(500), RefusingTrunks: []string{"192.0.2.7"}}),
 			sites(`"members":[{"continuity":{"standby":{"site":"berlin","problem":"…"}}},{}]`))},
-		{"Recordings", "customer/recording.md#copies", Of([]v1.SiteDetail{siteWith("munich", v1.NodeStatus{Recordings: v1.RecordingStorage{
+		{"Recordings", "operator/recording-storage.md#copies", Of([]v1.SiteDetail{siteWith("munich", v1.NodeStatus{Recordings: v1.RecordingStorage{
 			SingleCopy: 3, SingleCopySeconds: 1800, AwaitingUpload: 3, BucketFailingSeconds: 1800, Undeleted: 2, DeletionError: "…"}})})},
 		{"Speech recognition", "operator/outages-features.md#captions", nodes(`"recognizerProblem":"…"`)},
 		{"Push gateways", "integrator/push.md", nodes(`"carriers":{"pushGateways":[{"gateway":"apps","detail":"…"}]}`)},

@@ -36,7 +36,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} reduces video to protect audio"
-          runbook: "See docs/customer/video.md, Overload. The node's log tells whether its CPUs or max-video-rate are the cause; otherwise a link from another node is congested."
+          runbook: "See docs/operator/video.md, Overload. The node's log tells whether its CPUs or max-video-rate are the cause; otherwise a link from another node is congested."
       - alert: PoorQuality
         expr: sum by (site, direction) (rate(conclave_stay_mos_sum[15m])) / sum by (site, direction) (rate(conclave_stay_mos_count[15m])) < 3.4
         for: 15m
@@ -263,13 +263,13 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "Recordings fail at {{ $labels.node }}"
-          runbook: "See docs/customer/recording.md. The disk has less free space than --recording-min-free (for video, four times that), or is slow."
+          runbook: "See docs/operator/recording-storage.md. The disk has less free space than --recording-min-free (for video, four times that), or is slow."
       - alert: RecordingsHaveOneCopy
         expr: conclave_recording_single_copy_seconds >= 1800
         labels: {severity: ticket}
         annotations:
           summary: "{{ $labels.node }} has the only available copy of some recordings"
-          runbook: "docs/customer/recording.md. conclave cluster alarms shows the last error. Another node must be up and upgraded, and have free disk space."
+          runbook: "docs/operator/recording-storage.md. conclave cluster alarms shows the last error. Another node must be up and upgraded, and have free disk space."
       - alert: RecordingUploadsFail
         expr: conclave_recording_bucket_failing_seconds >= 1800
         labels: {severity: ticket}

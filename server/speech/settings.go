@@ -72,7 +72,7 @@ func parseBackend(flag, value, keyFile string) (b recognizer.Backend, err error)
 		return b, fmt.Errorf("%s-key-file: %w; name a file with the key of the server", flag, err)
 	}
 	if b, err = recognizer.ParseBackend(value, key); err != nil {
-		return b, fmt.Errorf("%s: %w; name a URL or a command, as in docs/customer/captions.md", flag, err)
+		return b, fmt.Errorf("%s: %w; name a URL or a command, as in docs/operator/speech.md", flag, err)
 	}
 	return b, nil
 }
