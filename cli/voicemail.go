@@ -15,7 +15,7 @@ import (
 func voiceMailCommand() *cobra.Command {
 	return group("voicemail", "Manage the mailboxes of SIP users",
 		`Lists, downloads and deletes messages, and sets PINs and greetings. Every SIP user has a
-mailbox. See docs/customer/office.md.`,
+mailbox. See docs/operator/voice-mail.md.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{
 				listVoiceMail(c), showMailbox(c), downloadMessage(c), markMessage(c), setMailboxPIN(c), uploadGreeting(c), shareMailbox(c),

@@ -1,4 +1,4 @@
-// Package provisioning serves the configuration files from which phones set themselves up. docs/customer/devices.md is its manual.
+// Package provisioning serves the configuration files from which phones set themselves up. docs/operator/provisioning.md is its manual.
 //
 // A device's URL has a random secret and the name of its user (credential.go). The secret is stored nowhere. It is the key with which
 // the device's password is encrypted, so a URL is valid exactly if it decrypts one. The cluster's keys would not do for that: a rotation
