@@ -102,9 +102,13 @@ func newManagersFirstDay(t *testing.T, width int64) {
 	m.confirm("Done")
 	m.hire("李明", "")
 	desk := m.configurePhone(1)
-	m.hire("Cat <b>Jones</b>", "")
+	cat := "Cat <b>Jones</b>"
+	if width == desktopWidth {
+		cat = "Cat Jones" // scripts/screenshots puts this run's pictures into the manual
+	}
+	m.hire(cat, "")
 	m.confirm("Done")
-	m.sees("employees", "Cat <b>Jones</b>", "103", "Invited", "Online")
+	m.sees("employees", cat, "103", "Invited", "Online")
 	m.buildReception()
 
 	t.Log("one password takes an employee from the invitation to the softphone")
