@@ -78,6 +78,12 @@ type Room struct {
 	AfterCut AfterCut `json:"AfterCut,omitempty"` // empty: AfterCutDrain
 	// Schedule is when its conferences take place.
 	Schedule schedule.Schedule `json:"Schedule,omitzero"`
+	// RunOver lets a conference continue past its scheduled end.
+	RunOver bool `json:"RunOver,omitzero"`
+	// AloneTimeout is how long a participant may be alone before it is asked whether to stay. 0 means that nobody is asked.
+	AloneTimeout time.Duration `json:"AloneTimeout,omitzero"`
+	// ChatHistory shows participants the chat from before they joined.
+	ChatHistory bool `json:"ChatHistory,omitzero"`
 
 	Version   int64     `json:"Version"` // grows by one with every change; updates name the version they read
 	CreatedAt time.Time `json:"CreatedAt"`
@@ -123,7 +129,7 @@ const (
 // The length of access codes, in digits.
 const minCode, maxCode = 4, 12
 
-// maxGrace bounds the graces of a moderated room.
+// maxGrace bounds the graces of a moderated room, and Room.AloneTimeout.
 const maxGrace = 24 * time.Hour
 
 // Validate returns ErrInvalid if the room is invalid.
@@ -158,6 +164,8 @@ func (r Room) validateBesidesCodes() error {
 		return invalid("end grace", r.EndGrace, "it must be 0 to 24h")
 	case r.LostGrace < 0 || r.LostGrace > maxGrace:
 		return invalid("lost grace", r.LostGrace, "it must be 0 to 24h")
+	case r.AloneTimeout < 0 || r.AloneTimeout > maxGrace:
+		return invalid("alone timeout", r.AloneTimeout, "it must be 0 (nobody is asked) to 24h")
 	case r.MaxParticipants < 0:
 		return invalid("participant limit", r.MaxParticipants, "it must be 0 (no limit) or more")
 	case r.MaxVideoSenders < 0 || r.MaxVideoSenders > MaxVideoSenders:

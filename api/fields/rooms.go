@@ -121,6 +121,15 @@ var Rooms = Table{Name: "rooms", View: v1.Room{}, Requests: []any{v1.NewRoom{}, 
 		Flag: "captions", Usage: "off, on-demand (by a moderator or the API) or always",
 		Control: Control{Section: "recording", Label: "Live captions", Hint: "A transcript is kept unless conferences are never recorded.",
 			Choices: []Choice{{"on-demand", "on a moderator’s request"}, {"always", "always"}, {"off", "never"}}}},
+
+	{Path: "runOver", Kind: Bool, Column: "run over",
+		Flag: "run-over", Usage: "a scheduled conference continues past its end",
+		Control: Control{Section: "schedule", Label: "Conferences may run past their end"}},
+	{Path: "aloneSeconds", Kind: Duration, Column: "alone seconds",
+		Flag: "alone", Usage: "how long a participant may be alone before being asked to stay, and released without an answer; 0: no limit"},
+	{Path: "chatHistory", Kind: Bool, Column: "chat history",
+		Flag: "chat-history", Usage: "participants see the chat from before they joined",
+		Control: Control{Section: "access", Label: "Latecomers see the earlier chat"}},
 	id,
 }}
 
@@ -170,6 +179,9 @@ func RoomView(r store.Room) v1.Room {
 		Interpretation:   r.Interpretation,
 		Calls:            r.Calls,
 		CallBack:         r.CallBack,
+		RunOver:          r.RunOver,
+		AloneSeconds:     int(r.AloneTimeout / time.Second),
+		ChatHistory:      r.ChatHistory,
 		AfterCut:         string(cmp.Or(r.AfterCut, store.AfterCutDrain)),
 		Captions:         cmp.Or(string(r.Captions), recordOff),
 		Recording: v1.RoomRecording{
@@ -201,6 +213,9 @@ func ApplyRoom(r *store.Room, given v1.RoomSettings) {
 	Apply(&r.MaxVideoSenders, given.MaxVideoSenders)
 	Apply(&r.Language, given.Language)
 	Apply(&r.CallBack, given.CallBack)
+	Apply(&r.RunOver, given.RunOver)
+	ApplySeconds(&r.AloneTimeout, given.AloneSeconds)
+	Apply(&r.ChatHistory, given.ChatHistory)
 	Apply((*string)(&r.AfterCut), given.AfterCut)
 	if given.Interpretation != nil {
 		r.Interpretation = nil

@@ -34,6 +34,9 @@ type Room struct {
 	Schedule         *RoomSchedule     `json:"schedule,omitempty" doc:"Absent: callers may join at any time"`
 	CallBack         bool              `json:"callBack" doc:"Call back participants whose calls were lost"`
 	AfterCut         string            `json:"afterCut" enum:"drain,bridge" doc:"After a network partition heals, the cut-off site's callers stay separate (drain) or rejoin the others (bridge)"`
+	RunOver          bool              `json:"runOver" doc:"A scheduled conference continues past its end"`
+	AloneSeconds     int               `json:"aloneSeconds" doc:"A participant who is alone for this long is asked to stay, or else released; 0 is never"`
+	ChatHistory      bool              `json:"chatHistory" doc:"Participants see the chat from before they joined"`
 	Version          int64             `json:"version" doc:"Increases with every change; an edit gives the version that it read"`
 	CreatedAt        time.Time         `json:"createdAt"`
 	UpdatedAt        time.Time         `json:"updatedAt"`
@@ -50,7 +53,7 @@ type RoomRecording struct {
 	RetentionDays int    `json:"retentionDays" doc:"Days that recordings are kept after their end; 0 is the node's default"`
 }
 
-// RoomSchedule defines when a room's conferences take place. Callers are released at the end of each.
+// RoomSchedule defines when a room's conferences take place. Callers are released at the end of each, unless the room runs over.
 type RoomSchedule struct {
 	Start          string       `json:"start" doc:"Start of the first conference, in the schedule's time zone" example:"2026-03-02T10:00"`
 	Zone           string       `json:"zone" example:"Europe/Berlin"`
@@ -116,6 +119,9 @@ type RoomSettings struct {
 	Schedule         *RoomScheduleEdit  `json:"schedule,omitempty" doc:"Only the given fields change. New room: none"`
 	CallBack         *bool              `json:"callBack,omitempty" doc:"Call back participants whose calls were lost. New room: false"`
 	AfterCut         *string            `json:"afterCut,omitempty" enum:"drain,bridge" doc:"After a network partition heals, the cut-off site's callers stay separate (drain) or rejoin the others (bridge). New room: drain"`
+	RunOver          *bool              `json:"runOver,omitempty" doc:"New room: false"`
+	AloneSeconds     *int               `json:"aloneSeconds,omitempty" minimum:"0" maximum:"86400" doc:"New room: 0, nobody is asked"`
+	ChatHistory      *bool              `json:"chatHistory,omitempty" doc:"New room: false"`
 }
 
 // NewRoom is the request to create a room.

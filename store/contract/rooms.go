@@ -29,6 +29,7 @@ func testRoomReadBack(f *fixture) {
 	r.Lobby, r.Interpretation = true, []string{"es", "pt-BR"}
 	r.CallBack, r.AfterCut = true, store.AfterCutBridge
 	r.Video, r.MaxVideoSenders = true, 9
+	r.RunOver, r.AloneTimeout, r.ChatHistory = true, 10*time.Minute, true
 	r.Captions = store.CaptionsAlways
 	r.Schedule = schedule.Schedule{Start: "2026-03-02T10:00", Zone: "Europe/Berlin", Length: time.Hour, Repeat: "FREQ=WEEKLY", Except: []string{"2026-03-09"}, Early: time.Minute}
 	r.CreatedAt = t0.Add(789).In(time.FixedZone("somewhere", 3600)) // beyond a microsecond, elsewhere
@@ -143,6 +144,7 @@ func testInvalidRooms(f *fixture) {
 		"no code space":   func(r *store.Room) { r.CodeSpace = "" },
 		"grace":           func(r *store.Room) { r.EndGrace = -1 },
 		"lost grace":      func(r *store.Room) { r.LostGrace = 25 * time.Hour },
+		"alone timeout":   func(r *store.Room) { r.AloneTimeout = -time.Second },
 		"limit":           func(r *store.Room) { r.MaxParticipants = -1 },
 		"guest role":      func(r *store.Room) { r.GuestRole = "owner" },
 		"sound":           func(r *store.Room) { r.EntrySound = "gong" },

@@ -50,6 +50,9 @@ func roomFields(r *store.Room) fields {
 		{"max_video_senders", &r.MaxVideoSenders},
 		{"interpretation", words{&r.Interpretation}},
 		{"captions", &r.Captions},
+		{"run_over", &r.RunOver},
+		{"alone_timeout_us", span{&r.AloneTimeout, time.Microsecond}},
+		{"chat_history", &r.ChatHistory},
 	}
 }
 

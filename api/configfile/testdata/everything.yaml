@@ -149,6 +149,9 @@ customers:
         max-video-senders: 2
         interpretation: [de, fr]
         captions: "off"
+        run-over: true
+        alone-seconds: 600
+        chat-history: true
       - {name: Weekly, account: acme-2, code-space: none}
     sip-users:
       - username: alice
