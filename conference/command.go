@@ -38,6 +38,7 @@ const (
 	Deny          Verb = "deny"           // Participant, in the lobby
 	Chat          Verb = "chat"           // Messages
 	RestoreChat   Verb = "restore-chat"   // Messages of the conference that this one continues
+	Signal        Verb = "signal"         // Signals
 	OpenBreakout  Verb = "open-breakout"  // Breakout
 	CloseBreakout Verb = "close-breakout" //
 	MoveTo        Verb = "move-to"        // Participant, Group
@@ -61,6 +62,7 @@ type Command struct {
 	Recording   RecordingOptions    `json:"Recording,omitzero"`
 	Schedule    schedule.Schedule   `json:"Schedule,omitzero"`
 	Messages    []textlog.Message   `json:"Messages,omitempty"`
+	Signals     []textlog.Signal    `json:"Signals,omitempty"`
 	Breakout    roster.BreakoutPlan `json:"Breakout,omitzero"`
 	Group       roster.Group        `json:"Group,omitempty"`
 	Language    string              `json:"Language,omitempty"`
@@ -100,7 +102,7 @@ func (c *Conference) Do(k Command) error {
 	if k.By.API != "" && c.room.Forward.Intercom && (k.Verb == Record || k.Verb == SetCaptions && k.On) {
 		return Forbidden("it has begun as an intercom call, which nobody else may hear")
 	}
-	if k.Verb == Chat || k.Verb == RestoreChat {
+	if k.Verb == Chat || k.Verb == RestoreChat || k.Verb == Signal {
 		return c.executeChat(k)
 	}
 	decide, err := c.decisionOn(k)

@@ -12,7 +12,6 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
-	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/outbox"
@@ -29,7 +28,7 @@ type Conference struct {
 	alone  bool // this node issued the epoch itself; see Admission
 	row    store.Conference
 	view   *view // the branch's view of it
-	chat   textlog.Log
+	chat   chat
 
 	opened  chan struct{} // closed when it is stored, or openErr is set
 	openErr error

@@ -20,6 +20,8 @@ type Query struct {
 	AdHocOf *AdHocFilter `json:"AdHocOf,omitempty"`
 	// ChatAfter asks for the chat messages after a cursor.
 	ChatAfter *textlog.Cursor `json:"ChatAfter,omitempty"`
+	// SignalsAfter asks for the signals after a cursor.
+	SignalsAfter *textlog.Cursor `json:"SignalsAfter,omitempty"`
 }
 
 // AdHocFilter narrows a list of ad-hoc conferences. An empty field matches all.
@@ -45,6 +47,8 @@ type Running struct {
 	Statuses map[store.ParticipantID]Status `json:"Statuses,omitempty"`
 	// Chat answers Query.ChatAfter.
 	Chat *textlog.Batch `json:"Chat,omitempty"`
+	// Signals answers Query.SignalsAfter.
+	Signals *textlog.SignalBatch `json:"Signals,omitempty"`
 }
 
 // Running answers a query about this node's conferences. A conference that is moving is left for its new focus to report.
@@ -93,7 +97,10 @@ func (c *Conference) running(q Query) (told Running, asked bool) {
 		told.Speakers = c.Speakers()
 	}
 	if q.ChatAfter != nil {
-		told.Chat = new(c.chat.After(*q.ChatAfter, textlog.MaxBytes))
+		told.Chat = new(c.chat.log.After(*q.ChatAfter, textlog.MaxBytes))
+	}
+	if q.SignalsAfter != nil {
+		told.Signals = new(c.chat.signals.After(c.host.config.Clock.Now(), *q.SignalsAfter, nil))
 	}
 	return told, true
 }

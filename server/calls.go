@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -110,6 +111,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 		Silent:      n.cluster.Silent,
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
+	c.Cluster.SignalsSupported = func() bool { return n.cluster.View.LiveSupport(membership.Signals) }
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 		return n.sip.Restore(ctx, st, h)

@@ -53,6 +53,8 @@ type Config struct {
 	Focus *focus.Service
 	// StandbySockets are the URLs at which a page reconnects if this site is lost.
 	StandbySockets []string
+	// SignalsSupported reports whether all running nodes pass signals on. It is nil outside a cluster.
+	SignalsSupported func() bool
 	// Video returns the server for video, or nil while there is none. It may be nil.
 	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.

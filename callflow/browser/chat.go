@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/store"
 )
 
 const (
@@ -34,24 +35,28 @@ var (
 
 // chatting is the part of self about the chat.
 type chatting struct {
-	CanChat     bool  `json:"canChat,omitempty"`
-	MaxFileSize int64 `json:"maxFileSize,omitempty"` // 0: files cannot be shared
+	CanChat     bool      `json:"canChat,omitempty"`
+	MaxFileSize int64     `json:"maxFileSize,omitempty"` // 0: files cannot be shared
+	CanSignal   bool      `json:"canSignal,omitempty"`
+	ChatHistory bool      `json:"chatHistory,omitempty"`
+	ChatSince   time.Time `json:"chatSince,omitzero"` // earlier messages are history
 }
 
 func (p *page) postChat(r request) error {
-	c := p.call
-	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
+	if err := checkText(r.Text); err != nil {
+		return err
+	}
+	c, st := p.call, member.Of(p.call).Latest()
 	switch {
-	case strings.TrimSpace(r.Text) == "":
+	case r.ID != "": // a message with a recipient must not go to everybody
 		return errInvalid
-	case utf8.RuneCountInString(r.Text) > maxChatLength:
-		return errTooLong
 	case r.Key != "" && (r.Room != int(st.Group) || r.On != st.Broadcasts): // the page may have held it for a while
 		return errMoved
 	case !p.service.chatRate.Allow(c.Row.ID, c.Now()):
 		return errRateLimited
 	}
-	message := textlog.Message{ID: p.messageID(r.Key), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
+	message := p.newMessage(r)
+	message.ForLatecomers = member.Of(c).Room().ChatHistory
 	if r.File != "" {
 		if err := p.attachFile(&message, r.File); err != nil {
 			return err
@@ -64,6 +69,22 @@ func (p *page) postChat(r request) error {
 			p.meeting.chat.Merge(message) // the focus may fail before any node has fetched it
 		}
 	})
+}
+
+func checkText(text string) error {
+	switch {
+	case strings.TrimSpace(text) == "":
+		return errInvalid
+	case utf8.RuneCountInString(text) > maxChatLength:
+		return errTooLong
+	}
+	return nil
+}
+
+// newMessage returns a message for the room in which it is written, wherever the author is when it arrives.
+func (p *page) newMessage(r request) textlog.Message {
+	st := member.Of(p.call).Latest()
+	return textlog.Message{ID: p.messageID(r.Key), Text: r.Text, At: p.call.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
 }
 
 // messageID is the same at every node, so that the focus drops a message that is repeated after a failover. It includes the
@@ -91,7 +112,7 @@ func (p *page) restoreChat(from *meeting) {
 	report(p.enqueue(conference.Command{Verb: conference.RestoreChat, Messages: messages}, report))
 }
 
-// trackWaiting notes when the participant was let in. It never reads what was written before.
+// trackWaiting notes when the participant was let in. Of the earlier messages it reads only those for latecomers.
 func (p *page) trackWaiting(st roster.ParticipantState) {
 	if member.Waits(st) {
 		p.chatSince = time.Time{}
@@ -100,22 +121,63 @@ func (p *page) trackWaiting(st roster.ParticipantState) {
 	}
 }
 
-// readChat returns the next messages for a participant who was let in at a time, which is zero while it waits, and is in a room.
-func readChat(log *textlog.Log, after textlog.Cursor, since time.Time, sees roster.Visibility, room roster.GroupID) textlog.Batch {
-	if since.IsZero() || sees == roster.SeesNobody {
+// reader is what decides which messages a page gets.
+type reader struct {
+	id      store.ParticipantID
+	since   time.Time // when it was let in; zero while it waits
+	history bool      // the room shows earlier chat
+	sees    roster.Visibility
+	room    roster.GroupID
+}
+
+func (r reader) admitted() bool { return !r.since.IsZero() && r.sees != roster.SeesNobody }
+
+func (r reader) inRoomOf(m textlog.Message) bool { return m.Group == int64(r.room) || m.Broadcast }
+
+func (r reader) chatting(q *rosterQuery) chatting {
+	return chatting{
+		CanChat: q.hasChat && r.admitted(), CanSignal: q.hasSignals && r.admitted(), MaxFileSize: q.maxFileSize,
+		ChatHistory: r.history, ChatSince: r.since.UTC(),
+	}
+}
+
+// redact removes what the reader must not learn about the author.
+func (r reader) redact(m textlog.Message) textlog.Message {
+	if !fault.Planted(fault.GuestAddressShown) {
+		m.Guest = textlog.Guest{}
+	}
+	if r.sees == roster.SeesMasked {
+		m.Name = roster.MaskNumbers(m.Name)
+	}
+	return m
+}
+
+// position is how far a page has read in page.meeting.
+type position struct {
+	chat, signals textlog.Cursor
+	room          roster.GroupID // in which it was then
+}
+
+// read returns the next messages and signals, and advances the position.
+func (r reader) read(m *meeting, at *position, now time.Time) ([]textlog.Message, []textlog.Signal) {
+	if r.history && r.room != at.room { // it is a latecomer in this room
+		at.chat = 0
+	}
+	chat, signals := r.readChat(&m.chat, at.chat), r.readSignals(&m.signals, at.signals, now)
+	*at = position{chat.Next, signals.Next, r.room}
+	return chat.Messages, signals.Signals
+}
+
+func (r reader) readChat(log *textlog.Log, after textlog.Cursor) textlog.Batch {
+	if !r.admitted() {
 		return textlog.Batch{Next: after}
 	}
 	b := log.After(after, maxChatPerUpdate)
 	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool {
-		return m.At.Before(since) || m.Group != int64(room) && !m.Broadcast
+		return !r.inRoomOf(m) || m.At.Before(r.since) && !(r.history && m.ForLatecomers)
 	})
 	for i, m := range b.Messages {
-		if !fault.Planted(fault.GuestAddressShown) {
-			b.Messages[i].Guest = textlog.Guest{}
-		}
-		if sees == roster.SeesMasked {
-			b.Messages[i].Name = roster.MaskNumbers(m.Name)
-		}
+		b.Messages[i] = r.redact(m)
 	}
 	return b
 }

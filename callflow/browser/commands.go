@@ -36,6 +36,8 @@ type request struct {
 	File string `json:"file"` // the id of a file to download, or the receipt of one to post
 	Size int64  `json:"size"` // of a file to upload
 
+	Received []string `json:"received"` // the ids of private messages
+
 	Key    string `json:"key"`    // asks for an acknowledgement; see receipts
 	Own    bool   `json:"own"`    // Do is one of wordCommands
 	Dialog string `json:"dialog"` // the Call-ID of a page that unloads
@@ -84,6 +86,8 @@ func (p *page) receive(body string) {
 	switch {
 	case r.Do == "unload":
 		p.unload(r.Dialog)
+	case r.Do == "received":
+		p.confirmPrivate(r.Received)
 	case r.Do == "status":
 		p.status.fromPage = r.Status
 	case isWord && m.Participant() == "": // the page sends it again when the caller has joined
@@ -123,6 +127,8 @@ func (p *page) execute(r request) error {
 	switch {
 	case r.Do == "chat":
 		return p.postChat(r)
+	case r.Do == "private":
+		return p.postPrivate(r)
 	case r.Do == "upload":
 		return p.issueTicket(r, chatfiles.Upload)
 	case r.Do == "download":

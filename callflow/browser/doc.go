@@ -10,6 +10,8 @@
 //	commands.go, dialout.go   the commands, which are retried across a failover
 //	placement.go              those for breakout rooms and language channels
 //	chat.go                   chat messages, and who may read them
+//	history.go                restores the chat for latecomers from the pages' copies
+//	signals.go, private.go    messages that are not kept; the delivery of private ones
 //	files.go                  tickets for the files in the chat (package chatfiles)
 //	captions.go               pushes captions
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs

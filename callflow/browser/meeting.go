@@ -31,6 +31,9 @@ type meeting struct {
 	fetched  atomic.Uint64 // the textlog.Cursor in the focus's log
 	restored atomic.Bool   // the chat has been carried into the next conference
 
+	signals        textlog.Signals
+	signalsFetched atomic.Uint64 // the textlog.Cursor in the focus's signals
+
 	mu    sync.Mutex
 	query *rosterQuery
 }
@@ -41,6 +44,7 @@ type rosterQuery struct {
 	roster      *roster.Roster // nil if the query has failed
 	views       rosterViews
 	hasChat     bool
+	hasSignals  bool
 	maxFileSize int64
 }
 
@@ -77,7 +81,7 @@ func (m *meeting) recent(now time.Time) *rosterQuery {
 	return m.query
 }
 
-// poll fetches a conference's roster and new chat messages. It returns nil unless the roster has the viewer.
+// poll fetches a conference's roster, new chat messages and signals. It returns nil unless the roster has the viewer.
 func (s *Service) poll(ctx context.Context, m *meeting, viewer store.ParticipantID) *rosterQuery {
 	if viewer == "" {
 		return nil
@@ -86,7 +90,9 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 	q.once.Do(func() {
 		ctx, cancel := context.WithTimeout(ctx, focus.RPCTimeout)
 		defer cancel()
-		found := s.config.Focus.Running(ctx, m.focus, conference.Query{Conference: m.id, ChatAfter: new(textlog.Cursor(m.fetched.Load()))})
+		found := s.config.Focus.Running(ctx, m.focus, conference.Query{
+			Conference: m.id, ChatAfter: new(textlog.Cursor(m.fetched.Load())), SignalsAfter: new(textlog.Cursor(m.signalsFetched.Load())),
+		})
 		if len(found) != 1 {
 			return
 		}
@@ -94,6 +100,13 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 			m.chat.Merge(chat.Messages...)
 			m.fetched.Store(uint64(chat.Next))
 			q.hasChat, q.maxFileSize = true, s.config.Files.MaxSize()
+		}
+		if batch := found[0].Signals; batch != nil {
+			for _, signal := range batch.Signals {
+				_ = m.signals.Post(s.node.Clock.Now(), signal) // in a flood a reaction is lost, and a private message is sent again
+			}
+			m.signalsFetched.Store(uint64(batch.Next))
+			q.hasSignals = s.offersSignals()
 		}
 		if history, err := conference.History(found[0].Events); err == nil {
 			q.roster = roster.Replay(history)

@@ -66,6 +66,8 @@ type page struct {
 	receipts  receipts
 	receiver  string // constant; see self.Receiver
 
+	deliveries []*delivery
+
 	updating bool
 	updateAt time.Time
 	sent     pageState
@@ -75,7 +77,7 @@ type page struct {
 type pageState struct {
 	self   self
 	roster rosterView
-	chat   textlog.Cursor // in the log of page.meeting
+	read   position
 
 	grantedAt time.Time // when it got its TURN credentials
 }
@@ -125,11 +127,12 @@ type update struct {
 	Self     self                  `json:"self"`
 	People   []person              `json:"people,omitempty"` // left out if unchanged
 	Count    int                   `json:"count"`
-	Now      time.Time             `json:"now,omitzero"` // with self.ClosesAt, because the clock of the browser may be wrong
+	Now      time.Time             `json:"now,omitzero"` // at first and with self.ClosesAt, because the clock of the browser may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
 	Standby  []string              `json:"standby,omitempty"` // in the first update; see Config.StandbySockets
 	Migrate  bool                  `json:"migrate,omitempty"` // the page is to reconnect at the standby site now
 	Chat     []textlog.Message     `json:"chat,omitempty"`    // repeated after a reconnect or a move
+	Signals  []textlog.Signal      `json:"signals,omitempty"`
 	Results  []result              `json:"results,omitempty"`
 	turn.Grant
 }
@@ -184,6 +187,7 @@ func (p *page) Handle(e call.Event) bool {
 			p.update(e.Now)
 		}
 		p.status.tick(p, e.Now)
+		p.deliver(e.Now)
 		p.sendCommands()
 		p.hangUpIfUnloaded(reloadTimeout)
 	case call.MediaTimeout:
@@ -214,7 +218,7 @@ func (p *page) Handle(e call.Event) bool {
 // follow turns to the conference that the caller has joined or moved to.
 func (p *page) follow(m *member.Member) {
 	previous := p.meeting
-	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus, m.Room().CustomerID, m.Room().ID), 0
+	p.meeting, p.sent.read = p.service.meetings.join(m.Conference(), m.Assignment().Focus, m.Room().CustomerID, m.Room().ID), position{}
 	if previous == nil {
 		return
 	}
@@ -226,7 +230,7 @@ func (p *page) follow(m *member.Member) {
 
 // update sends the page what has changed. It does not wait.
 func (p *page) update(now time.Time) {
-	c, dialog, meeting, chatSince := p.call, p.call.Leg.Dialog(), p.meeting, p.chatSince
+	c, dialog, meeting := p.call, p.call.Leg.Dialog(), p.meeting
 	p.updating, p.updateAt = true, now.Add(updateInterval)
 	sent, next, inform := p.sent, p.sent, p.informer()
 	next.self = selfOf(c, member.Of(c))
@@ -236,20 +240,21 @@ func (p *page) update(now time.Time) {
 	next.self.Receiver = p.receiver
 	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
 	user, readsChat := turn.User{Customer: c.Row.CustomerID, Caller: string(c.Row.ID)}, !lacksPath(c)
+	reader := reader{id: next.self.ID, since: p.chatSince, history: member.Of(c).Room().ChatHistory}
 	c.Node.Tasks.Notify(func(ctx context.Context) {
-		var chat textlog.Batch
+		var chat []textlog.Message
+		var signals []textlog.Signal
 		if q := p.service.poll(ctx, meeting, next.self.ID); q != nil {
 			sees := q.roster.Visibility(next.self.ID)
 			room := q.roster.Member(next.self.ID).Group
-			chat = readChat(&meeting.chat, sent.chat, chatSince, sees, q.roster.Breakout().ID(room))
-			if !readsChat {
-				chat = textlog.Batch{Next: sent.chat}
+			reader.sees, reader.room = sees, q.roster.Breakout().ID(room)
+			if readsChat {
+				chat, signals = reader.read(meeting, &next.read, now)
 			}
-			next.roster, next.chat = q.views.of(q.roster, viewpoint{sees, room}), chat.Next
+			next.roster = q.views.of(q.roster, viewpoint{sees, room})
 			next.self.Languages = strings.Join(q.roster.Languages(), ",")
-			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
-			next.self.MaxFileSize = q.maxFileSize
-			p.files.add(chat.Messages)
+			next.self.chatting = reader.chatting(q)
+			p.files.add(chat)
 			next.self.LastModerator = needsModerator && next.self.Moderator && q.roster.Moderators() == 1 && len(q.roster.Members()) > 1
 		}
 		u, changed := next.since(sent)
@@ -257,13 +262,13 @@ func (p *page) update(now time.Time) {
 			u.Grant, next.grantedAt, changed = servers.For(user, now), now, true
 		}
 		if sent.self.Call == "" {
-			u.Standby = p.service.config.StandbySockets
+			u.Standby, u.Now = p.service.config.StandbySockets, now.UTC()
 		}
 		if !u.Self.ClosesAt.IsZero() {
 			u.Now = now.UTC()
 		}
-		u.Chat, u.Results = chat.Messages, p.results.peek()
-		if changed || len(u.Chat)+len(u.Results) > 0 {
+		u.Chat, u.Signals, u.Results = chat, signals, p.results.peek()
+		if changed || len(u.Chat)+len(u.Signals)+len(u.Results) > 0 {
 			body, _ := json.Marshal(u) // cannot fail for these types
 			if inform(ctx, updateType, body) == nil {
 				p.results.drop(len(u.Results))
@@ -273,7 +278,7 @@ func (p *page) update(now time.Time) {
 		}
 		c.Do(func() {
 			if meeting != p.meeting {
-				next.chat = 0
+				next.read = position{}
 			}
 			p.updating = false
 			if dialog == c.Leg.Dialog() {

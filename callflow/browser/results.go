@@ -38,6 +38,8 @@ var errorCodes = []struct {
 	{errInvalid, "invalid"},
 	{errTooLong, "too-long"},
 	{errMoved, "moved"},
+	{errUndelivered, "undelivered"},
+	{errNoReceipt, "no-receipt"},
 	{errRateLimited, "rate-limited"},
 	{textlog.ErrBusy, "rate-limited"},
 	{textlog.ErrFilesFull, "files-full"},

@@ -52,6 +52,9 @@ const CallRecording Feature = "call recording"
 // PhoneBooks are contacts and blocked callers. An older node lets a blocked caller through, and replays neither after a restore.
 const PhoneBooks Feature = "phone books and blocked callers"
 
+// Signals are private messages and reactions. An older node refuses them as the focus, and does not pass them to its pages.
+const Signals Feature = "private messages and reactions"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -70,6 +73,7 @@ var featureLevels = map[Feature]uint64{
 	QueueFallback:     14,
 	PBXTrunks:         14,
 	PhoneBooks:        14,
+	Signals:           14,
 	Devices:           14,
 	Protection:        14,
 	PackedTraces:      14,

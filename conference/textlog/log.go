@@ -30,6 +30,8 @@ type Message struct {
 	// Group is the roster.GroupID of the room that may read it, unless it is a Broadcast to all rooms.
 	Group     int64 `json:"group,omitempty"`
 	Broadcast bool  `json:"broadcast,omitempty"`
+	// ForLatecomers is set if the author was told that those who join later can read it.
+	ForLatecomers bool `json:"forLatecomers,omitempty"`
 	// FileSize is set if the message stands for a shared file, whose name is Text.
 	FileSize int64 `json:"fileSize,omitempty"`
 	// Guest is set for a guest's file. Nodes of 0.2.0 drop it, and the file then counts like a moderator's.

@@ -12,19 +12,21 @@ import { Video } from './video.js';
  * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
- *   & {maxFileSize?: number} & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
+ *   & Chatting & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string, turn?: number} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number}} Message
+ * @typedef {Message & {kind: 'private' | 'reaction'}} Signal a message that no node keeps; it may come twice
+ * @typedef {{maxFileSize?: number, canSignal?: boolean, chatHistory?: boolean, chatSince?: string}} Chatting
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
  * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string, ticket?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
- *   now?: string}} Update
+ *   signals?: Signal[], now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
  * @typedef {import('./outbox.js').Command} Command
  * @typedef {{seat: string, call: string, name: string, outbox: import('./outbox.js').Entry[]}} SavedCall
  * @typedef {{change: undefined, message: Message & {restored?: boolean}, captions: Caption[], result: Result, done: Command,
- *   failed: Command, end: Ending}} Events
+ *   failed: Command, signal: Signal, end: Ending}} Events
  */
 
 export const maxMessages = 500;
@@ -253,6 +255,13 @@ export class Meeting {
     this.#emit('message', message);
   }
 
+  /** @param {Signal[]} signals */
+  #signals(signals) {
+    for (const signal of signals) this.#emit('signal', signal);
+    const received = signals.filter(({ kind }) => kind === 'private').map(({ id }) => id);
+    if (received.length) this.#line?.wish(JSON.stringify({ do: 'received', received }));
+  }
+
   #sendTracks() {
     if (!this.#line) return;
     const { microphone, camera, screen } = this.#devices;
@@ -277,7 +286,7 @@ export class Meeting {
   }
 
   /** @param {Update} update */
-  #update({ self, people, count, speaking = [], chat = [], results = [], now }) {
+  #update({ self, people, count, speaking = [], chat = [], signals = [], results = [], now }) {
     this.resuming = false;
     this.seated = Boolean(self.id);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
@@ -295,6 +304,7 @@ export class Meeting {
     }
     if (this.seated) for (const message of this.#restored.splice(0)) this.#message({ ...message, restored: true });
     for (const message of chat) this.#message(message);
+    this.#signals(signals);
     for (const result of results) this.#result(result);
     this.#outbox?.setReceiver(this.seated ? self.receiver ?? '' : undefined);
     this.#emit('change');
