@@ -52,7 +52,7 @@ func Farewell(cause store.ReleaseCause) []prompt.ID {
 		return []prompt.ID{prompt.ConferenceEnded}
 	case store.CauseFunds:
 		return []prompt.ID{prompt.FundsEnded}
-	case store.CauseLeft:
+	case store.CauseLeft, store.CauseAlone:
 		return []prompt.ID{prompt.Goodbye}
 	case store.CauseShutdown, store.CauseOutage:
 		return []prompt.ID{prompt.ServiceError}
@@ -95,6 +95,8 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 		b.soundRecording(e)
 	case roster.BreakoutEnding:
 		b.playToAll(b.announce.say(prompt.BreakoutEnding)...)
+	case roster.StayAsked, roster.StayConfirmed, roster.StayWithdrawn:
+		b.soundQuestion(e)
 	case roster.HelpRequested:
 		b.announceHelp(e)
 	case roster.CaptionsStarted, roster.CaptionsStopped:

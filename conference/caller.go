@@ -55,7 +55,7 @@ type callerSettings struct {
 	recordingAnnounced bool
 	// captionsAnnounced is the same for captions.
 	captionsAnnounced bool
-	// listing is set while the list of keys may be playing. It is long, so any other prompt interrupts it.
+	// listing is set while the list of keys or the question whether to stay may be playing. Any other prompt interrupts these.
 	listing bool
 }
 

@@ -30,6 +30,7 @@ const (
 	LowerHands    Verb = "lower-hands"    // Participant, empty for all
 	ReportStatus  Verb = "status"         // Status
 	Leave         Verb = "leave"          // by an in-call key
+	Stay          Verb = "stay"           // answers the question to a participant who is alone
 	Whisper       Verb = "talk-aside"     // Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
 	Represent     Verb = "represent"      // Party, as which the other party of a bridge is to know the participant
@@ -190,6 +191,8 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 			return r.HoldByApplication(now, k.Participant), nil
 		}
 		return r.SetHold(now, k.Participant, k.On), nil
+	case Stay:
+		return r.ConfirmStay(now, k.By.Participant), nil
 	case RaiseHand:
 		return r.SetHand(now, k.Participant, k.On), nil
 	case LowerHands:

@@ -58,6 +58,7 @@ type Conference struct {
 	parting        Parting     // of the party that has ended a bridge
 	displaced      displacement
 	last           lastCaller
+	lone           loneWatch
 	callRecorder   callRecorder
 	leaveBy        time.Time // deadline for its callers to follow a move; zero: not moving
 }
@@ -455,7 +456,7 @@ func (c *Conference) tick() {
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
 		}
-		return events, nil
+		return append(events, c.lone.tick(c, now)...), nil
 	})
 	c.finishIfVacant()
 }

@@ -21,6 +21,7 @@
 //	follower.go                       roster updates to the other nodes that mix callers
 //	pair.go                           two-party bridges; lostbridge.go ends those whose party has gone in an outage
 //	promotion.go                      a bridge that becomes a conference
+//	alone.go                          releases a last participant who does not answer
 //	leaving.go                        moving a conference to another node
 //	epochs.go                         fencing: an ended epoch is never reopened
 //	recent.go                         buffering another node's recording, for failover

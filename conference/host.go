@@ -78,7 +78,9 @@ type Config struct {
 	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
 	CallOut func(CallOut)
-	// Invitees may be nil if no calls are added to ad-hoc conferences.
+	// Surroundings is nil on a node without a cluster.
+	Surroundings Surroundings
+	// Invitees may be nil if no conference calls anybody.
 	Invitees Invitees
 	Clock    clockwork.Clock
 	Logger   hclog.Logger

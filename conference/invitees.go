@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Invitees are the calls that ring for ad-hoc conferences, at any node.
+// Invitees are the calls that ring for conferences, at any node.
 type Invitees interface {
 	Ringing(ctx context.Context, room store.RoomID) bool
 	Cancel(ctx context.Context, room store.RoomID)

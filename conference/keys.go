@@ -15,6 +15,9 @@ import (
 
 // Key handles a DTMF digit of the participant: '0' to '9', '*' or '#'.
 func (c *Caller) Key(digit byte) {
+	if c.answerByKey(digit) {
+		return
+	}
 	if want := c.press(digit); want != nil {
 		c.Submit(*want)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/server/office"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -42,10 +43,16 @@ func (n *Node) openConferences(ctx context.Context) (err error) {
 	}
 	if n.cluster != nil {
 		hosting.Voices, hosting.Notify, hosting.Relays = n.audio.Links, n.cluster.Foci().Notify, n.config.Role == "edge"
+		hosting.Surroundings = surroundings{n.cluster.Map}
 	}
 	n.host = conference.NewHost(hosting)
 	return nil
 }
+
+// surroundings is the conference.Surroundings of a node in a cluster.
+type surroundings struct{ topology.Map }
+
+func (s surroundings) PassesQuestions() bool { return s.View.LiveSupport(membership.StayQuestions) }
 
 func (n *Node) openCalls(ctx context.Context) error {
 	digest := screening.DefaultChallengerConfig(n.config.Calls.Realm)

@@ -159,6 +159,7 @@ const (
 	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
 	CauseBlocked       ReleaseCause = "blocked"       // the account was blocked
 	CauseTimeLimit     ReleaseCause = "time-limit"    // the account's maximum call time was reached
+	CauseAlone         ReleaseCause = "alone"         // the last participant did not answer whether to stay
 	CauseOutage        ReleaseCause = "outage"        // the funds could not be confirmed
 	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
 	CausePeerLost      ReleaseCause = "peer-lost"     // the other party of a two-party call was lost

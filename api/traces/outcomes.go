@@ -12,7 +12,7 @@ import (
 
 // wanted are the causes of calls that have ended as somebody wanted, and failed are the others.
 var (
-	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded,
+	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded, store.CauseAlone,
 		store.CauseMoved, store.CauseCancelled, store.CauseProgram, store.CauseReferred, store.CauseCallerBlocked}
 	failed = []store.ReleaseCause{store.CauseError, store.CauseLost, store.CauseNodeFailure, store.CauseMediaTimeout, store.CauseShutdown,
 		store.CauseRefused, store.CauseOutage, store.CausePeerLost, store.CauseNoMediaPath,

@@ -25,6 +25,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseClosed:        {rfc2866.AcctTerminateCause_Value_HostRequest, 16},
 	store.CauseFunds:         {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
 	store.CauseTimeLimit:     {rfc2866.AcctTerminateCause_Value_SessionTimeout, 16},
+	store.CauseAlone:         {rfc2866.AcctTerminateCause_Value_IdleTimeout, 16},
 	store.CauseBlocked:       {rfc2866.AcctTerminateCause_Value_AdminReset, 16},
 	store.CauseBadCode:       {rfc2866.AcctTerminateCause_Value_UserError, 21},          // call rejected
 	store.CauseRefused:       {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 21}, // call rejected

@@ -133,6 +133,8 @@ func (p *page) execute(r request) error {
 		return p.issueTicket(r, chatfiles.Upload)
 	case r.Do == "download":
 		return p.issueTicket(r, chatfiles.Download)
+	case r.Do == "stay":
+		return p.submit(r, conference.Command{Verb: conference.Stay})
 	case placementVerbs[r.Do] != "":
 		return p.place(r)
 	case !known:

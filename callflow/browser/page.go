@@ -100,6 +100,7 @@ type self struct {
 	AllMuted  bool                `json:"allMuted,omitempty"`
 	Lobby     bool                `json:"lobby,omitempty"` // the lobby is on
 	InLobby   bool                `json:"inLobby,omitempty"`
+	AnswerBy  time.Time           `json:"answerBy,omitzero"` // it is alone, and is asked whether to stay
 	chatting
 	placement
 	captioning
@@ -264,7 +265,7 @@ func (p *page) update(now time.Time) {
 		if sent.self.Call == "" {
 			u.Standby, u.Now = p.service.config.StandbySockets, now.UTC()
 		}
-		if !u.Self.ClosesAt.IsZero() {
+		if !u.Self.ClosesAt.IsZero() || !u.Self.AnswerBy.IsZero() {
 			u.Now = now.UTC()
 		}
 		u.Chat, u.Signals, u.Results = chat, signals, p.results.peek()
@@ -302,6 +303,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
 	s.Captions, s.CanCaption = st.Captions != nil, s.Moderator && m.Room().Captions == store.CaptionsOnDemand
 	s.Uncaptioned = captions.Refused(c)
+	s.AnswerBy = st.AnswerBy
 	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
 	s.CanSplit = s.Moderator && m.Policy().Keys == conference.KeysMenu
 	s.placement, s.Rooms, s.ClosesAt = placementOf(st.Placement), st.Breakout.Groups, st.Breakout.ClosesAt()

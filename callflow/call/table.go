@@ -156,7 +156,7 @@ func passes(f callinfo.Filter, c *callinfo.Call) bool {
 	about := About(c)
 	return f.Covers(c) &&
 		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[callinfo.BridgeOf(*c)]) &&
-		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited) &&
+		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited || f.Invited == c.CalledBy) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&
 		c.ID > f.After
 }

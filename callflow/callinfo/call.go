@@ -126,6 +126,8 @@ type Line struct {
 	Invited store.RoomID `json:"Invited,omitempty"`
 	// ForRoom is set for the dial-out of a stored room, until its callee has joined.
 	ForRoom bool `json:"ForRoom,omitempty"`
+	// CalledBy is that room. Filter.Invited matches it too, at the call's own node.
+	CalledBy store.RoomID `json:"-"`
 }
 
 // BridgeOf returns the two-party room that a call is in or belongs to, or "".

@@ -46,6 +46,9 @@ func (a *attempt) Describe(v *callinfo.Call) {
 		v.Invited = a.in.Room.ID
 	}
 	v.ForRoom = !a.delivered && a.in.Room.ID != "" && a.in.setting() == rights.InRoom // a failover does not restore the room here
+	if v.ForRoom {
+		v.CalledBy = a.in.Room.ID
+	}
 	if b := a.in.forked.branch; b != nil && v.Status == callinfo.Ringing {
 		shown := cmp.Or(b.Ringing.Shown, &a.in.shown)
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(shown.Number, call.Anonymous), shown.Name

@@ -52,6 +52,9 @@ const CallRecording Feature = "call recording"
 // PhoneBooks are contacts and blocked callers. An older node lets a blocked caller through, and replays neither after a restore.
 const PhoneBooks Feature = "phone books and blocked callers"
 
+// StayQuestions ask a participant who is alone whether to stay. An older node neither plays nor shows the question.
+const StayQuestions Feature = "the question to the last participant"
+
 // Signals are private messages and reactions. An older node refuses them as the focus, and does not pass them to its pages.
 const Signals Feature = "private messages and reactions"
 
@@ -73,6 +76,7 @@ var featureLevels = map[Feature]uint64{
 	QueueFallback:     14,
 	PBXTrunks:         14,
 	PhoneBooks:        14,
+	StayQuestions:     14,
 	Signals:           14,
 	Devices:           14,
 	Protection:        14,

@@ -29,6 +29,7 @@
 //     only the API can stop that. A recording ends with its conference. If the conference moves to another node, the recording
 //     continues there in a new segment.
 //   - Captions are started and stopped in the same way, and continue after a move too (captions.go).
+//   - The only caller of a room may be asked whether to stay, unless it waits for a start or a moderator (alone.go).
 //   - A two-party bridge ends when either party hangs up. A party whose call was lost has 10 s to rejoin (pair.go). A transferor
 //     stays until its replacement has joined, and may hang up earlier (transfer.go).
 //

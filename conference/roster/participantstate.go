@@ -18,6 +18,7 @@ type ParticipantState struct {
 	InLobby          bool       `json:"inLobby,omitempty"`
 	Whisper          Whisper    `json:"aside,omitzero"`
 	Order            Order      `json:"order,omitzero"`
+	AnswerBy         time.Time  `json:"answerBy,omitzero"` // see Roster.AnswerBy
 	Placement
 	Traits
 	Consent
@@ -82,6 +83,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
+	st.AnswerBy = r.AnswerBy(id)
 	if r.rescheduled {
 		st.Schedule = new(r.settings.Schedule)
 	}

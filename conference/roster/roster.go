@@ -96,6 +96,7 @@ type Roster struct {
 	recording   Recording         // zero: not recording
 	recorded    store.RecordingID // the last one that has ended here
 	captions    captionState
+	question    stayQuestion
 
 	breakout       Breakout
 	breakoutWarned bool // of the end of its timer
@@ -255,6 +256,8 @@ func (r *Roster) apply(e Event) {
 		}
 	case BreakoutEnding:
 		r.breakoutWarned = true
+	case StayAsked, StayConfirmed, StayWithdrawn:
+		r.question = stayQuestion{e.Participant, e.Until}
 	case Opened:
 		r.open = true
 	case EndScheduled:

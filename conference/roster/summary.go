@@ -43,6 +43,9 @@ func (r *Roster) Summary(now time.Time) []Event {
 	if !r.endAt.IsZero() {
 		events = append(events, Event{Kind: EndScheduled, At: now, Until: r.endAt, Cause: r.endCause})
 	}
+	if q := r.question; !q.until.IsZero() {
+		events = append(events, Event{Kind: StayAsked, At: now, Participant: q.to, Until: q.until})
+	}
 	if r.recording.On() {
 		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: new(r.recording)})
 	}

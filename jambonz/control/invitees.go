@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Invitees finds the calls that have been placed for an ad-hoc conference and have not joined it yet. It is a conference.Invitees.
+// Invitees finds the calls that have been placed for a conference and have not joined it yet. It is a conference.Invitees.
 type Invitees struct {
 	// Board is a function because a node has its conference host before its board.
 	Board func() *Board

@@ -47,6 +47,7 @@ const (
 	ModeratorNow     ID = "moderator-now"      // You are now a moderator.
 	NotBegun         ID = "not-begun"          // This conference has not begun yet.
 	EndingSoon       ID = "ending-soon"        // The conference will end in one minute.
+	Alone            ID = "alone"              // You are the only participant. To stay in the conference, press one.
 	ConferenceEnded  ID = "conference-ended"   // The conference has ended. Goodbye.
 	EndedByModerator ID = "ended-by-moderator" // The moderator has ended the conference. Goodbye.
 )

@@ -201,7 +201,7 @@ func TestSizeOfAllFiles(t *testing.T) {
 		total += info.Size()
 		return err
 	})
-	if err != nil || total > 5_840_000 {
+	if err != nil || total > 6_010_000 {
 		t.Errorf("%d bytes of prompts and music, %v", total, err)
 	}
 }

@@ -78,6 +78,25 @@ func (t Map) Silent(site string) bool {
 	return t.Verdicts.Verdict(site) == reach.Suspect || t.Cut(site)
 }
 
+// Partitioned reports whether another site is cut off, or this node lacks the majority of its own. Lost nodes look the same.
+func (t Map) Partitioned() bool {
+	own, lead := t.View.Self().Site, 0
+	for _, m := range t.View.Reported() {
+		switch {
+		case m.Left:
+		case m.Site != own:
+			if t.Cut(m.Site) {
+				return true
+			}
+		case m.Alive:
+			lead++
+		default:
+			lead--
+		}
+	}
+	return lead <= 0
+}
+
 // Usable reports whether callers may be moved to a site. A site that has not been probed yet is worth a try.
 func (t Map) Usable(site string) bool {
 	v := t.Verdicts.Verdict(site)

@@ -241,6 +241,7 @@ var causes = map[store.ReleaseCause]string{
 	store.CauseBlocked:       "the account or the user is blocked",
 	store.CauseCallerBlocked: "it is on the list of blocked callers",
 	store.CauseTimeLimit:     "it reached the account's maximum call time",
+	store.CauseAlone:         "it was alone in its conference, and did not answer whether to stay",
 	store.CauseOutage:        "the funds could not be confirmed while the database was unavailable",
 	store.CauseLost:          "it could not be reached any more",
 	store.CausePeerLost:      "the other party was lost in a node failure or a network partition",

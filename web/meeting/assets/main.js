@@ -7,6 +7,7 @@ import { Panels } from './panels.js';
 import { surviveReloads } from './reload.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
+import { aloneView } from './views/alone.js';
 import { breakoutView } from './views/breakout.js';
 import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
@@ -38,6 +39,7 @@ const panels = new Panels(toolbar, redraw);
 const views = [
   prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
   handsView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
+  aloneView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {

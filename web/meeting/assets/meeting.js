@@ -17,7 +17,7 @@ import { Video } from './video.js';
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number}} Message
  * @typedef {Message & {kind: 'private' | 'reaction'}} Signal a message that no node keeps; it may come twice
- * @typedef {{maxFileSize?: number, canSignal?: boolean, chatHistory?: boolean, chatSince?: string}} Chatting
+ * @typedef {{maxFileSize?: number, answerBy?: string, canSignal?: boolean, chatHistory?: boolean, chatSince?: string}} Chatting
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
  * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string, ticket?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
@@ -42,6 +42,8 @@ export class Meeting {
   /** @type {Person[]} */
   lobby = [];
   count = 0;
+  /** When a user who is asked whether to stay is disconnected, by performance.now(). */
+  answerBy = 0;
   /** When the breakout rooms close, by performance.now(); 0 without a timer. */
   closesAt = 0;
   /** @type {string[]} */
@@ -289,6 +291,7 @@ export class Meeting {
   #update({ self, people, count, speaking = [], chat = [], signals = [], results = [], now }) {
     this.resuming = false;
     this.seated = Boolean(self.id);
+    if (self.answerBy && now) this.answerBy = performance.now() + Date.parse(self.answerBy) - Date.parse(now);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
     Object.assign(this, { count, speaking });
     if (this.seated) this.closesAt = self.closesAt && now ? performance.now() + Date.parse(self.closesAt) - Date.parse(now) : 0;

@@ -35,7 +35,7 @@ const refusals = {
 /** @type {Record<string, Key>} by the text in the Reason of a BYE */
 const endings = { 'no-funds': refusals[402], 'error': 'ending.failure', 'outage': 'ending.failure',
   'media-timeout': 'ending.lost', 'peer-lost': 'ending.peer-lost',
-  'blocked': 'ending.blocked', 'time-limit': 'ending.time-limit',
+  'blocked': 'ending.blocked', 'time-limit': 'ending.time-limit', 'alone': 'ending.alone',
   'no-media-path': 'ending.no-audio' };
 
 /** @param {number} status */

@@ -72,6 +72,10 @@ export default {
   'leave.successor': 'Neuer Moderator',
   'leave.hand-over': 'Übergeben und verlassen',
   'leave.anyway': 'Trotzdem verlassen',
+  'alone.title': 'Sind Sie noch da?',
+  'alone.why': 'Außer Ihnen ist niemand in der Konferenz.',
+  'alone.time': 'Ohne Antwort endet Ihr Anruf in {time}.',
+  'alone.stay': 'Bleiben',
 
   'sound.blocked': 'Ihr Browser hat den Ton angehalten.',
   'sound.start': 'Ton einschalten',
@@ -266,6 +270,7 @@ export default {
   'ending.outage': 'Im Konferenzdienst ist ein Fehler aufgetreten. Versuchen Sie es erneut.',
   'ending.shutdown': 'Der Konferenzdienst wird neu gestartet. Versuchen Sie es gleich noch einmal.',
   'ending.no-funds': 'Das Guthaben des Raums ist aufgebraucht.',
+  'ending.alone': 'Ihr Anruf wurde beendet, weil Sie allein in der Konferenz waren.',
 
   'error.failed': 'Das hat nicht geklappt. Versuchen Sie es erneut.',
   'error.offline': 'Sie sind nicht verbunden. Versuchen Sie es gleich noch einmal.',

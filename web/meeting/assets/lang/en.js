@@ -72,6 +72,10 @@ export default {
   'leave.successor': 'New moderator',
   'leave.hand-over': 'Hand over and leave',
   'leave.anyway': 'Leave anyway',
+  'alone.title': 'Are you still there?',
+  'alone.why': 'Nobody else is in the conference.',
+  'alone.time': 'Your call ends in {time}, unless you stay.',
+  'alone.stay': 'Stay',
 
   'sound.blocked': 'Your browser has paused the sound.',
   'sound.start': 'Turn on sound',
@@ -266,6 +270,7 @@ export default {
   'ending.outage': 'The conference service has failed. Try again.',
   'ending.shutdown': 'The conference service is being restarted. Try again in a moment.',
   'ending.no-funds': 'The room’s account has no funds left.',
+  'ending.alone': 'Your call has ended because you were alone in the conference.',
 
   'error.failed': 'That did not work. Try again.',
   'error.offline': 'You are not connected. Try again in a moment.',

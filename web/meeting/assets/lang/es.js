@@ -72,6 +72,10 @@ export default {
   'leave.successor': 'Nuevo moderador',
   'leave.hand-over': 'Ceder y salir',
   'leave.anyway': 'Salir de todos modos',
+  'alone.title': '¿Sigues ahí?',
+  'alone.why': 'No hay nadie más en la conferencia.',
+  'alone.time': 'Si no respondes, tu llamada terminará en {time}.',
+  'alone.stay': 'Quedarme',
 
   'sound.blocked': 'Tu navegador ha pausado el sonido.',
   'sound.start': 'Activar el sonido',
@@ -266,6 +270,7 @@ export default {
   'ending.outage': 'El servicio ha fallado. Inténtalo de nuevo.',
   'ending.shutdown': 'El servicio se está reiniciando. Inténtalo de nuevo en un momento.',
   'ending.no-funds': 'La cuenta de la sala se ha quedado sin saldo.',
+  'ending.alone': 'Tu llamada ha terminado porque no había nadie más en la conferencia.',
 
   'error.failed': 'No ha funcionado. Inténtalo de nuevo.',
   'error.offline': 'No tienes conexión. Inténtalo de nuevo en un momento.',

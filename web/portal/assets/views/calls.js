@@ -29,7 +29,7 @@ export const draw = (data, what, text) => {
 
 const outcomes = [['', 'Any'], ['failed', 'Failed'], ['in-progress', 'In progress'], ['refused', 'Refused'], ['busy', 'Busy'], ['no-answer', 'No answer'], ['bad-code', 'Wrong codes'],
   ['no-input', 'No code'], ['limit', 'Full or locked'], ['no-funds', 'No funds'], ['outage', 'Database outage'],
-  ['blocked', 'Account blocked'], ['time-limit', 'Time limit'],
+  ['blocked', 'Account blocked'], ['time-limit', 'Time limit'], ['alone', 'Left alone'],
   ['lost', 'Lost'], ['peer-lost', 'Other party lost'], ['media-timeout', 'No audio'], ['no-media-path', 'Audio blocked'],
   ['node-failure', 'Node failed'], ['error', 'Error'], ['hangup', 'Hung up'],
   ['4xx', 'SIP 4xx'], ['5xx', 'SIP 5xx']];
@@ -61,7 +61,7 @@ function list({ items, next }, query) {
 
 const id = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12} ?/g; // which nobody reads
 
-const well = ['hangup', 'left', 'ended', 'ejected', 'moved'];
+const well = ['hangup', 'left', 'ended', 'ejected', 'alone', 'moved'];
 
 function outcome(c) {
   if (!c.endedAt) return c.answeredAt ? word('in progress', 'good') : word('rings', 'warn');

@@ -1,6 +1,6 @@
 // The home page of a member: start a meeting, schedule one, and see those that are on or come next.
 
-import { all, get, me, path, post } from '../api.js';
+import { all, get, me, path } from '../api.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
 import { editObject, integer, list, select, text } from '../editor.js';
@@ -9,6 +9,7 @@ import { query } from '../listing.js';
 import { head, link, panel, toClipboard } from '../parts.js';
 import { between } from '../words.js';
 import { live } from './live.js';
+import { createRoom } from './rooms/create.js';
 import { loadInvitation, sendInvitation } from './rooms/invitation.js';
 import { join, joinButton } from './rooms/join.js';
 import { repeats, tomorrow } from './rooms/times.js';
@@ -56,7 +57,7 @@ async function personalRoom() {
   const name = `${[...me.name].slice(0, 50).join('')}’s room`; // not translated, because the room is found by it
   /** @type {{items: Room[]}} */
   const { items } = await get('/rooms' + query({ name }));
-  return items.find(room => !room.schedule) ?? post('/rooms', { name, ...hosted });
+  return items.find(room => !room.schedule) ?? createRoom({ name, ...hosted });
 }
 
 async function schedule() {
@@ -64,11 +65,11 @@ async function schedule() {
   const made = await editObject(t('Schedule a meeting'), [
     text(t('Title'), 'name', { required: true, maxlength: 255 }),
     text(t('Start|time'), 'start', { type: 'datetime-local', required: true, says: zone }),
-    integer(t('Duration (minutes)'), 'minutes', { required: true, min: 10, max: 1440, says: t('The meeting ends after this time.') }),
+    integer(t('Duration (minutes)'), 'minutes', { required: true, min: 10, max: 1440, says: t('The meeting may run longer.') }),
     select(t('Repeat'), 'repeat', repeats),
     list(t('Invite'), 'to', { says: t('E-mail addresses, one per line. You can also invite people later.') }),
   ], { start: tomorrow(), minutes: 60 }, async ({ name, start, minutes, repeat, to }) => ({
-    to, room: await post('/rooms', { name, ...hosted, schedule: { start, zone, repeat, lengthSeconds: minutes * 60 } }),
+    to, room: await createRoom({ name, ...hosted, schedule: { start, zone, repeat, lengthSeconds: minutes * 60 } }),
   }), t('Schedule|verb'));
   if (!made) return false;
   const failure = made.to.length > 0 && await sendInvitation(made.room, made.to).catch(error => error);

@@ -1,6 +1,6 @@
 // The form for a room's settings: for a new one, a copy, and one that there is.
 
-import { get, edit, isEmployee, me, post, path } from '../api.js';
+import { get, edit, isEmployee, me, path } from '../api.js';
 import { h } from '../dom.js';
 import { t } from '../i18n.js';
 import { head, link } from '../parts.js';
@@ -10,6 +10,7 @@ import { picker } from '../editor.js';
 import { query } from '../listing.js';
 import { describe, defaults, inputs, read } from './roomfields.js';
 import { codeSpaceField, codeSpaces, followAccount, noNumber } from './numbers/codespaces.js';
+import { createRoom, untilDone } from './rooms/create.js';
 import { repeats, tomorrow } from './rooms/times.js';
 
 const manyAccounts = 50; // from which the account is searched for, not selected
@@ -20,7 +21,7 @@ export async function load(id, customer) {
   const [room, described, { items: accounts }] = await Promise.all([id && get(path('rooms', id)), describe(),
     isEmployee() ? { items: [] } : get('/accounts' + query({ customer, limit: String(manyAccounts) }))]);
   const spaces = accounts.length > 0 ? await codeSpaces((room || accounts[0]).customerId) : [];
-  return { room: room || { name: '', ...defaults(described.fields) }, described, customer, accounts, spaces };
+  return { room: room || { name: '', ...defaults(described.fields), ...untilDone }, described, customer, accounts, spaces };
 }
 
 export function draw({ room, described, customer, accounts, spaces }, old) {
@@ -68,7 +69,11 @@ export function draw({ room, described, customer, accounts, spaces }, old) {
             field(t('Open before the start (minutes)'), 'early', (s?.earlySeconds ?? 600) / 60,
               { 'data-field': 'earlySeconds', type: 'number', min: 0, max: 1440 }),
             field(t('Warn before the end (minutes)'), 'warning', (s?.warningSeconds ?? 300) / 60,
-              { 'data-field': 'warningSeconds', type: 'number', min: 0, max: 10080, says: t('0: nobody is told.') })))),
+              { 'data-field': 'warningSeconds', type: 'number', min: 0, max: 10080, says: t('0: nobody is told.') })),
+          section('schedule')),
+        field(t('Ask somebody who is alone whether to stay after (minutes)'), 'alone', Number((room.aloneSeconds / 60).toFixed(2)) || '',
+          { 'data-field': 'aloneSeconds', type: 'number', min: 0, max: 1440, step: 'any',
+            says: t('Without an answer, the call ends. Empty: nobody is asked.') })),
       fold(t('Who can do what'), section('access', 'moderated', 'guestRole', 'maxParticipants', ['endGraceSeconds', 'lostGraceSeconds'])),
       fold(t('What people hear'), section('audio', ['entrySound', 'exitSound']),
         field(t('Language channels for interpreters'), 'interpretation', room.interpretation?.join(', '),
@@ -102,6 +107,7 @@ function settings(form, room, described) {
   return {
     name: text('name'), guestCode: code('guestCode'), hostCode: code('hostCode'), codeSpace: f.codeSpace?.value,
     ...read(described.fields, room, form),
+    aloneSeconds: Math.round(f.alone.value * 60),
     interpretation: list(text('interpretation')),
     calls: list(text('calls')), keys: keysOf(f, room, described.keys), schedule: plan(f, room.schedule),
   };
@@ -124,11 +130,12 @@ async function keep(form, room, old, described) {
   const wanted = settings(form, room, described);
   let kept = room;
   if (old) {
-    const what = changed({ interpretation: [], ...room, calls: (room.calls ?? []).map(n => '+' + n),
+    const what = changed({ interpretation: [], runOver: false, aloneSeconds: 0, chatHistory: false, ...room,
+      calls: (room.calls ?? []).map(n => '+' + n),
       schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
     if (what) kept = await edit(path('rooms', room.id), { version: room.version, ...what });
   } else {
-    kept = await post('/rooms', { account: form.elements.account?.value, ...wanted, homeSite: wanted.homeSite || undefined });
+    kept = await createRoom({ account: form.elements.account?.value, ...wanted, homeSite: wanted.homeSite || undefined });
   }
   const warnings = (kept.warnings ?? []).map(warning => ' ' + t('Warning: {warning}.', { warning })).join('');
   toast((old ? t('Saved {name}.', { name: kept.name }) : t('{name} is ready.', { name: kept.name })) + warnings);

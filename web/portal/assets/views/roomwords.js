@@ -18,6 +18,9 @@ export function inWords(r) {
     r.moderated ? t('Guests wait until a moderator joins.') : t('Conferences begin with the first caller.'),
     r.moderated && r.endGraceSeconds > 0 &&
       t('They continue for {time} after the last moderator has left.', { time: span(r.endGraceSeconds) }),
+    r.schedule && r.runOver && t('Conferences may run past their end.'),
+    r.aloneSeconds > 0 && t('Somebody who is alone for {time} is asked whether to stay.', { time: span(r.aloneSeconds) }),
+    r.chatHistory && t('Latecomers see the earlier chat.'),
     r.lobby && t('Each guest waits in the lobby until a moderator admits them.'),
     guests,
     r.interpretation?.length > 0 && t('Interpreters have channels for {languages}.', { languages: r.interpretation.join(', ') }),

@@ -91,6 +91,7 @@ export default {
   'ending.peer-lost': 'Die Verbindung zur Gegenseite ist abgebrochen.',
   'ending.blocked': 'Das Konto wurde gesperrt.',
   'ending.time-limit': 'Das Gespräch hat seine Höchstdauer erreicht.',
+  'ending.alone': 'Ihr Anruf wurde beendet, weil Sie allein in der Konferenz waren.',
   'ending.no-audio': 'Ihr Netzwerk blockiert den Ton.',
 
   'refusal.sign-in': 'Ihre Anmeldung wurde nicht akzeptiert.',

@@ -91,6 +91,7 @@ export default {
   'ending.peer-lost': 'The connection to the other party was lost.',
   'ending.blocked': 'The account was blocked.',
   'ending.time-limit': 'The call has reached its time limit.',
+  'ending.alone': 'Your call has ended because you were alone in the conference.',
   'ending.no-audio': 'Your network blocks the audio.',
 
   'refusal.sign-in': 'Your sign-in was not accepted.',

@@ -91,6 +91,7 @@ export default {
   'ending.peer-lost': 'Se ha perdido la conexión con la otra persona.',
   'ending.blocked': 'La cuenta se ha bloqueado.',
   'ending.time-limit': 'La llamada ha alcanzado su duración máxima.',
+  'ending.alone': 'Tu llamada ha terminado porque no había nadie más en la conferencia.',
   'ending.no-audio': 'Tu red bloquea el audio.',
 
   'refusal.sign-in': 'No se han aceptado tus credenciales.',

@@ -246,6 +246,8 @@ export default {
   'they are merged': 'werden sie zusammengeführt',
   'Allow cameras and screen sharing': 'Kameras und Bildschirmfreigabe erlauben',
   'Cameras and screens at once': 'Kameras und Bildschirme gleichzeitig',
+  'Conferences may run past their end': 'Konferenzen dürfen länger dauern als geplant',
+  'Latecomers see the earlier chat': 'Wer später kommt, sieht den bisherigen Chat',
   'At most 100. Empty: 25.': 'Höchstens 100. Leer: 25.',
   'Live captions': 'Live-Untertitel',
   'A transcript is kept unless conferences are never recorded.':

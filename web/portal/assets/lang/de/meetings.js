@@ -98,7 +98,7 @@ export default {
   'Title': 'Titel',
   'Start|time': 'Beginn',
   'Duration (minutes)': 'Dauer (Minuten)',
-  'The meeting ends after this time.': 'Nach dieser Zeit endet die Besprechung.',
+  'The meeting may run longer.': 'Die Besprechung darf länger dauern.',
   'Repeat': 'Wiederholen',
   'E-mail addresses, one per line. You can also invite people later.':
     'E-Mail-Adressen, eine pro Zeile. Sie können auch später Personen einladen.',
@@ -290,6 +290,13 @@ export default {
   'Up to {count} cameras and screens can be on at once..one': 'Nur {count} Kamera oder Bildschirm kann jeweils aktiv sein.',
   'Video is off.': 'Video ist aus.',
   'Participants whose calls are lost are called back.': 'Teilnehmer, deren Verbindung abbricht, werden zurückgerufen.',
+  'Conferences may run past their end.': 'Konferenzen dürfen länger dauern als geplant.',
+  'Latecomers see the earlier chat.': 'Wer später kommt, sieht den bisherigen Chat.',
+  'Somebody who is alone for {time} is asked whether to stay.': 'Wer {time} allein ist, muss bestätigen, noch da zu sein.',
+  'Ask somebody who is alone whether to stay after (minutes)': 'Nachfragen, wenn jemand allein ist, nach (Minuten)',
+  'Without an answer, the call ends. Empty: nobody is asked.': 'Ohne Antwort endet der Anruf. Leer: Niemand wird gefragt.',
+  'some settings were left out during an upgrade; check them later':
+    'Wegen eines Upgrades fehlen einige Einstellungen; prüfen Sie sie später',
   'After a network partition, the sites’ conferences are merged.':
     'Nach einer Netztrennung werden die Konferenzen der Standorte zusammengeführt.',
   'muted by a moderator': 'vom Moderator stummgeschaltet',

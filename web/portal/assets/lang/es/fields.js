@@ -244,6 +244,8 @@ export default {
   'they are merged': 'se fusionan',
   'Allow cameras and screen sharing': 'Permitir cámaras y pantalla compartida',
   'Cameras and screens at once': 'Cámaras y pantallas a la vez',
+  'Conferences may run past their end': 'Las conferencias pueden durar más de lo previsto',
+  'Latecomers see the earlier chat': 'Quien llega tarde ve el chat anterior',
   'At most 100. Empty: 25.': 'Como máximo 100. Vacío: 25.',
   'Live captions': 'Subtítulos en directo',
   'A transcript is kept unless conferences are never recorded.':

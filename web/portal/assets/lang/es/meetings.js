@@ -97,7 +97,7 @@ export default {
   'Title': 'Título',
   'Start|time': 'Inicio',
   'Duration (minutes)': 'Duración (minutos)',
-  'The meeting ends after this time.': 'La reunión termina pasado este tiempo.',
+  'The meeting may run longer.': 'La reunión puede durar más.',
   'Repeat': 'Repetir',
   'E-mail addresses, one per line. You can also invite people later.':
     'Direcciones de correo, una por línea. También puede invitar más tarde.',
@@ -290,6 +290,13 @@ export default {
   'Up to {count} cameras and screens can be on at once..one': 'Solo puede haber {count} cámara o pantalla activa a la vez.',
   'Video is off.': 'El vídeo está desactivado.',
   'Participants whose calls are lost are called back.': 'Se vuelve a llamar a los participantes cuya llamada se corta.',
+  'Conferences may run past their end.': 'Las conferencias pueden durar más de lo previsto.',
+  'Latecomers see the earlier chat.': 'Quien llega tarde ve el chat anterior.',
+  'Somebody who is alone for {time} is asked whether to stay.': 'A quien pasa {time} a solas se le pregunta si quiere quedarse.',
+  'Ask somebody who is alone whether to stay after (minutes)': 'Preguntar a quien está a solas si se queda tras (minutos)',
+  'Without an answer, the call ends. Empty: nobody is asked.': 'Sin respuesta, la llamada termina. Vacío: no se pregunta.',
+  'some settings were left out during an upgrade; check them later':
+    'faltan algunos ajustes por una actualización; conviene revisarlos más tarde',
   'After a network partition, the sites’ conferences are merged.': 'Tras una partición de red, se fusionan las conferencias de las sedes.',
   'muted by a moderator': 'silenciado por un moderador',
   'muted, asked to unmute': 'silenciado, se le pidió activar el micrófono',
