@@ -26,6 +26,9 @@ const minAnswerTime, maxAnswerTime = 20 * time.Second, 2 * time.Minute
 // stayKey is the key that the question names. Any other key is an answer too, and keeps its usual meaning.
 const stayKey = '1'
 
+// cutProbes tells a cut media link from a lossy one, which would restart the time for ever.
+const cutProbes = 4
+
 // loneWatch asks a participant who has been alone for the room's AloneTimeout whether to stay, and releases it without an answer.
 // Any doubt restarts the time, and so does a new focus: a late release costs minutes, and a wrong one drops a call.
 // Conference.mu guards it.
@@ -35,6 +38,7 @@ type loneWatch struct {
 	asked    int           // how often the open question has been put
 	querying bool          // for calls that ring
 	nodes    []store.Place // the other nodes that have mixed callers of the room
+	unheard  int           // probes in a row that have found the media link to one of them cut
 }
 
 // tick advances the time. The lock is held.
@@ -135,7 +139,12 @@ func (w *loneWatch) inDoubt(h *Host) bool {
 		line, err := h.config.Voices.Link(linkName(node))
 		return err == nil && !line.Probe()
 	}
-	return around.Partitioned() || !around.PassesQuestions() || slices.ContainsFunc(w.nodes, onlyMediaCut)
+	if slices.ContainsFunc(w.nodes, onlyMediaCut) {
+		w.unheard++
+	} else {
+		w.unheard = 0
+	}
+	return w.unheard >= cutProbes || around.Partitioned() || !around.PassesQuestions()
 }
 
 // speaksToMachine reports whether a participant is speaking to a recording or to an application, which may have an audience of its own.

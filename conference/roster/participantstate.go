@@ -167,6 +167,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	}
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
+	had.AnswerBy = time.Time{}
 	had.Recording, had.Breakout, had.Captions = Recording{}, Breakout{}, nil // they have events of their own
 	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, State: &had})
 	s.endWhispersTo(func(m *Member) bool { return r.isOneSidedWhisper(m) || r.whispersAcross(m) })

@@ -78,14 +78,15 @@ func (t Map) Silent(site string) bool {
 	return t.Verdicts.Verdict(site) == reach.Suspect || t.Cut(site)
 }
 
-// Partitioned reports whether another site is cut off, or this node lacks the majority of its own. Lost nodes look the same.
+// Partitioned reports whether another site is cut off or in its hold-down, or this node lacks the majority of its own site.
+// Lost nodes look the same.
 func (t Map) Partitioned() bool {
 	own, lead := t.View.Self().Site, 0
 	for _, m := range t.View.Reported() {
 		switch {
 		case m.Left:
 		case m.Site != own:
-			if t.Cut(m.Site) {
+			if t.Cut(m.Site) || t.Verdicts.Verdict(m.Site) == reach.Returning {
 				return true
 			}
 		case m.Alive:

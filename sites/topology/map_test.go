@@ -26,3 +26,17 @@ func TestSIPAddressesFollowTheMembers(t *testing.T) {
 		n.Await("who has left is forgotten", func() bool { return len(first.SIPAddresses()) == 1 })
 	})
 }
+
+func TestPartitionedWithoutAMajority(t *testing.T) {
+	clustertest.Run(t, func(t *testing.T, n *clustertest.Network) {
+		n.StartSite("a", "a1", "a2", "a3")
+		n.AwaitMembers()
+		n.Unplug(n.Nodes["a3"])
+		n.AwaitDead(n.Nodes["a1"], n.Nodes["a3"])
+		if n.Nodes["a1"].Partitioned() {
+			t.Error("one lost node of three counts as a partition")
+		}
+		n.Unplug(n.Nodes["a2"])
+		n.Await("the last node is in a minority", n.Nodes["a1"].Partitioned)
+	})
+}
