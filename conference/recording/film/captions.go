@@ -23,7 +23,14 @@ const (
 // cue is a caption, in the film's time.
 type cue struct {
 	start, end time.Duration
-	text       string
+	speaker, text string
+}
+
+func (c cue) line(language string) string {
+	if c.speaker == "" {
+		return oneLine(c.text)
+	}
+	return oneLine(translateMark(c.speaker, language) + ": " + c.text)
 }
 
 // loadCues returns the lines that were spoken during the parts, in order.
@@ -77,12 +84,8 @@ func cueOf(l store.TranscriptLine, parts []part) (_ cue, recorded bool) {
 		if l.ConferenceID != p.ConferenceID || start < 0 || start >= p.length || end > p.length && !continued {
 			continue
 		}
-		text := l.Text
-		if l.Speaker != "" {
-			text = l.Speaker + ": " + text
-		}
 		end = min(max(end, start+minCue), p.length)
-		return cue{(p.start + start).Truncate(frameTime), wholeFrames(p.start + end), oneLine(text)}, true
+		return cue{(p.start + start).Truncate(frameTime), wholeFrames(p.start + end), l.Speaker, l.Text}, true
 	}
 	return cue{}, false
 }
@@ -117,7 +120,7 @@ func (s Source) Captions() string {
 			fmt.Fprintf(&vtt, "\n%s --> %s\n", timestamp(at), timestamp(times[i+1]))
 		}
 		for _, c := range shown {
-			fmt.Fprintln(&vtt, cueText.Replace(c.text))
+			fmt.Fprintln(&vtt, cueText.Replace(c.line(s.language)))
 		}
 	}
 	return vtt.String()

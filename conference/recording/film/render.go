@@ -18,9 +18,6 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// maxName is the number of characters that fit on the smallest tile.
-const maxName = 30
-
 var (
 	errUnreadable = errors.New("a part of the recording is not available; try again later")
 	errFFmpeg     = errors.New("ffmpeg has failed; the node's log has the reason")
@@ -103,7 +100,7 @@ func (r *renderer) addPictures(ctx context.Context, p part, videos []videofiles.
 				continue
 			}
 			fetched[t.video] = true
-			name := []byte(tileName(videos[t.video].Name) + " ") // ffmpeg refuses an empty file
+			name := []byte(tileName(videos[t.video].Name, r.source.language) + " ") // ffmpeg refuses an empty file
 			if err := errors.Join(r.fetch(ctx, p, videos[t.video].File, videoFile(t.video)), r.write(nameFile(t.video), name)); err != nil {
 				return err
 			}
@@ -195,14 +192,4 @@ func (r *renderer) fetch(ctx context.Context, p part, name, as string) error {
 		_, err = io.CopyN(to, from, min(size, step))
 	}
 	return errors.Join(err, ctx.Err(), to.Close())
-}
-
-// tileName shortens a long name in the middle. Its end may be "(browser)", which tells a typed name from a phone's number.
-func tileName(name string) string {
-	const end = maxName / 3
-	letters := []rune(oneLine(name))
-	if len(letters) <= maxName {
-		return string(letters)
-	}
-	return string(letters[:maxName-end-1]) + "…" + string(letters[len(letters)-end:])
 }

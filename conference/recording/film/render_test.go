@@ -56,7 +56,7 @@ func TestLongNamesKeepTheirEnd(t *testing.T) {
 		"Ann\nLee (browser)":                   "Ann Lee (browser)",
 		"Jürgen Müller-Lüdenscheidt (browser)": "Jürgen Müller-Lüden… (browser)",
 	} {
-		if got := tileName(name); got != want {
+		if got := tileName(name, ""); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

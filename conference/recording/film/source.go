@@ -13,6 +13,7 @@ import (
 // Store is the database. See package store for the contracts.
 type Store interface {
 	Recording(ctx context.Context, s store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error)
+	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	ListTranscripts(ctx context.Context, s store.Scope, f store.TranscriptFilter, p store.Page) ([]store.Transcript, error)
 	TranscriptLines(ctx context.Context, s store.Scope, id store.TranscriptID, p store.Page) ([]store.TranscriptLine, error)
 }
@@ -33,6 +34,7 @@ type Source struct {
 	parts  []part
 	length time.Duration
 	cues   []cue
+	language string // of the browser mark
 }
 
 // part is a segment in the film. Parts follow one another without a pause, even those that two sides of a partition wrote at once.
@@ -48,6 +50,9 @@ func Load(ctx context.Context, db Store, scope store.Scope, id store.RecordingID
 		return Source{}, err
 	}
 	s := Source{Recording: r}
+	if s.language, err = languageOf(ctx, db, r); err != nil {
+return Source{}, err
+}
 	slices.SortStableFunc(segments, func(a, b store.RecordingSegment) int { return a.StartedAt.Compare(b.StartedAt) })
 	for _, g := range segments {
 		if g.EndedAt.IsZero() {
@@ -62,14 +67,14 @@ func Load(ctx context.Context, db Store, scope store.Scope, id store.RecordingID
 	return s, err
 }
 
-// version must be the same at nodes of all releases.
+// version must be the same at nodes of all releases, so it leaves the language out.
 func (s Source) version() string {
 	sum := sha256.New()
 	for _, p := range s.parts {
 		fmt.Fprintln(sum, p.ID, p.Length.Milliseconds())
 	}
 	for _, c := range s.cues {
-		fmt.Fprintln(sum, c.start.Milliseconds(), c.text)
+		fmt.Fprintln(sum, c.start.Milliseconds(), c.line(""))
 	}
 	return fmt.Sprintf("%.8x", sum.Sum(nil))
 }
