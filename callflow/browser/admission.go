@@ -72,6 +72,7 @@ type Service struct {
 	meetings meetings
 
 	commandRate, chatRate *quota.RateLimiter[store.CallID]
+reactionRate reactionLimiter
 }
 
 // New returns the service of a node.
@@ -80,6 +81,7 @@ func New(node *call.Node, c Config) *Service {
 		node: node, config: c,
 		commandRate: quota.NewRateLimiter[store.CallID](commandInterval, commandBurst),
 		chatRate:    quota.NewRateLimiter[store.CallID](chatInterval, chatBurst),
+reactionRate: newReactionLimiter(),
 	}
 }
 

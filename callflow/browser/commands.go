@@ -129,6 +129,8 @@ func (p *page) execute(r request) error {
 		return p.postChat(r)
 	case r.Do == "private":
 		return p.postPrivate(r)
+	case r.Do == "react":
+		return p.react(r)
 	case r.Do == "upload":
 		return p.issueTicket(r, chatfiles.Upload)
 	case r.Do == "download":

@@ -13,6 +13,7 @@
 //	history.go                restores the chat for latecomers from the pages' copies
 //	signals.go, private.go    messages that are not kept; the delivery of private ones
 //	files.go                  tickets for the files in the chat (package chatfiles)
+//	reactions.go              the set of reactions, and their rate limits
 //	captions.go               pushes captions
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs
 //	receipts.go               acknowledges commands, and executes a repeated one once
