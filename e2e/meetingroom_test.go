@@ -58,7 +58,7 @@ func TestMeetingStateOutlivesTheFocus(t *testing.T) {
 	c.nodes["a1"].Kill9()
 	ben.Reload()
 	ben.Click("main", "People")
-	ben.Shows("Ann (browser)", "weak connection", "Moderation", "Unmute")
+	ben.Shows("Ann", "weak connection", "Moderation", "Unmute")
 	showsHands(ben, "1 Ben, 2 Ann")
 	ben.Hears(tone.Caller(0))
 	ann.HearsNone(tone.Caller(1))

@@ -4,6 +4,7 @@
 //	main.js                 wires the state to the views
 //	room.js                 the link, and the room's details from prejoin.go
 //	devices.js, sound.js    microphone, camera, screen and speaker
+//	speech.js, wakelock.js  detects speech while muted; keeps the screen on
 //	meeting.js              the meeting's state, and commands to the node
 //	outbox.js               repeats commands until the node acknowledges them
 //	transfer.js, links.js   the chat's files, as the client of files.go; its links

@@ -20,7 +20,7 @@ var (
 
 // shared are the meeting page's files that this page uses as if they were in its own folder.
 var shared = []string{
-	"socket.js", "sip.js", "servers.js", "turn.js", "loopback.js", "devices.js", "sound.js", "dom.js",
+	"socket.js", "sip.js", "servers.js", "turn.js", "loopback.js", "devices.js", "sound.js", "dom.js", "wakelock.js",
 	"icon.svg", "jssip/jssip.min.js", "jssip/LICENSE.txt",
 }
 

@@ -1,19 +1,20 @@
 // A list of buttons that another button shows. It is no popover, because Safari before 17 has none.
 
-/** @type {{button: HTMLElement, list: HTMLElement} | undefined} */
+/** @type {{button: HTMLElement, list: HTMLElement, refocus: () => void} | undefined} */
 let open;
 
 /**
  * @param {HTMLElement} button
  * @param {HTMLElement} list
+ * @param {() => void} [refocus] takes the focus when the list closes
  */
-export function dropdown(button, list) {
+export function dropdown(button, list, refocus = () => button.focus()) {
   list.hidden = true;
   list.classList.add('dropdown');
   button.ariaExpanded = 'false';
   button.addEventListener('click', () => {
     if (open) return close();
-    open = { button, list };
+    open = { button, list, refocus };
     list.hidden = false;
     button.ariaExpanded = 'true';
     list.scrollIntoView({ block: 'nearest' });
@@ -23,9 +24,9 @@ export function dropdown(button, list) {
 
 function close() {
   if (!open) return;
-  const { button, list } = open;
+  const { button, list, refocus } = open;
   open = undefined;
-  if (list.contains(document.activeElement)) button.focus();
+  if (list.contains(document.activeElement)) refocus();
   list.hidden = true;
   button.ariaExpanded = 'false';
 }

@@ -1,6 +1,7 @@
 // Icons and avatars.
 
 import { setText } from './dom.js';
+import { isBrowser } from './language.js';
 
 const slash = 'M3 3l18 18';
 const microphone = 'M9 6a3 3 0 0 1 6 0v5a3 3 0 0 1-6 0zM5 11a7 7 0 0 0 14 0M12 18v3';
@@ -38,6 +39,9 @@ const paths = {
   grid: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
   speaker: 'M3 5h18v14H3zM16 5v14M16 12h5',
   fullscreen: 'M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5',
+  floating: 'M3 5h18v14H3zM12 12h6v4h-6z',
+  browser: 'M5 6h14v10H5zM2 19h20',
+  reaction: 'M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M9 9v1M15 9v1M8 14a4.5 4.5 0 0 0 8 0',
   pin: 'M8 3h8M9 3v7l-3 5h12l-3-5V3M12 15v6',
   shrink: 'M9 4v5H4M20 9h-5V4M15 20v-5h5M4 15h5v5',
   previous: 'M15 5l-7 7 7 7',
@@ -77,6 +81,6 @@ export function setIcon(target, name, label) {
 export function setAvatar(target, name) {
   const initial = /^\p{L}/u.exec(name)?.[0];
   if (initial) setText(target, initial.toUpperCase());
-  else setIcon(target, name.endsWith('(browser)') ? 'person' : 'phone');
+  else setIcon(target, isBrowser(name) ? 'person' : 'phone');
   target.style.setProperty('--hue', String([...name].reduce((hash, c) => (hash * 31 + c.charCodeAt(0)) % 359, 0)));
 }

@@ -20,12 +20,15 @@ import { inviteView } from './views/invite.js';
 import { keypadView } from './views/keypad.js';
 import { leaveView } from './views/leave.js';
 import { moderationView } from './views/moderation.js';
+import { mutedHintView } from './views/mutedhint.js';
 import { peopleView } from './views/people.js';
 import { prejoinView } from './views/prejoin.js';
+import { reactionsView } from './views/reactions.js';
 import { settingsView } from './views/settings.js';
 import { shortcutsView } from './views/shortcuts.js';
 import { stageView } from './views/stage.js';
 import { statusView } from './views/status.js';
+import { keepAwake } from './wakelock.js';
 
 /** @typedef {{room: Room, devices: Devices, meeting: Meeting, toolbar: Toolbar, panels: Panels, redraw: () => void}} Page */
 
@@ -37,7 +40,8 @@ const panels = new Panels(toolbar, redraw);
 
 // In the order of their buttons.
 const views = [
-  prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
+  prejoinView, statusView, controlsView, mutedHintView, reactionsView,
+  peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
   handsView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
   aloneView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
@@ -51,6 +55,7 @@ function redraw() {
 room.addEventListener('change', redraw);
 devices.addEventListener('change', redraw);
 meeting.on('change', redraw);
+meeting.on('change', () => keepAwake(meeting.calling));
 meeting.on('end', () => {
   panels.close();
   for (const dialog of document.querySelectorAll('dialog')) dialog.close();

@@ -41,7 +41,7 @@ export function mix(...streams) {
 /**
  * watchLevel reports a stream's peak level, from 0 to 1, until the returned function is called.
  * @param {MediaStream} stream
- * @param {(level: number) => void} report
+ * @param {(level: number, samples: Float32Array) => void} report
  */
 export function watchLevel(stream, report) {
   const source = audioContext().createMediaStreamSource(stream);
@@ -50,7 +50,7 @@ export function watchLevel(stream, report) {
   source.connect(analyser);
   const timer = setInterval(() => {
     analyser.getFloatTimeDomainData(samples);
-    report(Math.max(0, 1 + 20 * Math.log10(Math.max(0, ...samples)) / meterRange));
+    report(Math.max(0, 1 + 20 * Math.log10(Math.max(0, ...samples)) / meterRange), samples);
   }, meterInterval);
   return () => {
     clearInterval(timer);

@@ -20,7 +20,7 @@ import { setIcon } from './icons.js';
  * @property {'bar' | 'wide' | 'menu' | 'end' | 'top'} place what does not fit in the bar moves to the menu, wide before bar
  * @property {string} [key] its keyboard shortcut
  * @property {() => ActionState} state
- * @property {() => unknown} run
+ * @property {() => unknown} [run] is left out for a button that opens a dropdown
  */
 
 const ruler = /** @type {CanvasRenderingContext2D} */ (create('canvas').getContext('2d'));
@@ -44,7 +44,7 @@ export class Toolbar {
     const button = createButton(action.id);
     if (action.key) button.ariaKeyShortcuts = action.key.toUpperCase();
     button.addEventListener('click', () => {
-      action.run();
+      action.run?.();
       this.#redraw();
     });
     this.buttons.set(action, button);

@@ -1,7 +1,7 @@
 // Dates, spans of time, numbers and money, as who looks writes them.
 
 import './i18n.js'; // settles the language before the formats are made
-import { locale } from './language.js';
+import { locale, translateMark } from './language.js';
 
 const format = options => { const f = new Intl.DateTimeFormat(locale(), options); return at => f.format(new Date(at)); };
 const clock = format({ timeStyle: 'short' });
@@ -42,8 +42,8 @@ export const exact = (amount, currency) => new Intl.NumberFormat(locale(), { sty
 /** count is a number with its noun: 1 room, 2 rooms. It is English, for the operator's pages. */
 export const count = (n, one, many = one + 's') => `${number(n)} ${n === 1 ? one : many}`;
 
-/** telephone writes the number of a caller; what is none stays as it is. */
-export const telephone = text => /^[1-9]\d{7,14}$/.test(text) ? '+' + text : text;
+/** telephone writes a caller's number or name. */
+export const telephone = text => /^[1-9]\d{7,14}$/.test(text) ? '+' + text : translateMark(text);
 
 const appointment = format({ weekday: 'short', month: 'short', day: 'numeric', hour: 'numeric', minute: '2-digit' });
 const hour = format({ timeStyle: 'short' });

@@ -1,6 +1,7 @@
 import { uriOf } from './address.js';
 import { devices, microphoneProblem, openMicrophone } from './headset.js';
 import { fromNode, t } from './i18n.js';
+import { translateMark } from './language.js';
 import { JsSIP, causeOf, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
 import { playChime, silence } from './sound.js';
 import { iceServers } from './turn.js';
@@ -97,13 +98,13 @@ export class Call extends EventTarget {
 
   get name() {
     const { name, address } = this.peer;
-    return name !== address && name || this.#peerLabel?.name || address || t('call.unknown');
+    return translateMark(name !== address && name || this.#peerLabel?.name || address) || t('call.unknown');
   }
 
   /** The party's extension or number, unless the name is just that. */
   get detail() {
     const detail = this.#peerLabel?.detail ?? this.peer.address;
-    return detail === this.name ? '' : detail;
+    return translateMark(detail) === this.name ? '' : detail;
   }
 
   get #peerLabel() { return this.#label?.address === this.peer.address ? this.#label : undefined; }

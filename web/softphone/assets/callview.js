@@ -4,6 +4,7 @@ import { t } from './i18n.js';
 import { createKeys, digits } from './keypad.js';
 import { showProblem } from './problem.js';
 import { play } from './ringer.js';
+import { keepAwake } from './wakelock.js';
 import { minutes } from './words.js';
 
 /** @import { Call } from './call.js' */
@@ -77,6 +78,7 @@ export class CallView {
       this.#draw();
     });
     connectHeadset(calls);
+    calls.addEventListener('change', () => keepAwake(Boolean(calls.current)));
     document.title = title();
   }
 

@@ -15,6 +15,8 @@ export default {
   'prejoin.ended': 'Die Konferenz ist beendet.',
 
   'settings.title': 'Einstellungen',
+  'settings.muted-hint': 'Hinweis beim Sprechen mit ausgeschaltetem Mikrofon',
+  'settings.reactions': 'Reaktionen der anderen zeigen',
   'settings.language': 'Sprache',
 
   'device.microphone': 'Mikrofon',
@@ -86,8 +88,25 @@ export default {
   'unmute.asked': 'Der Moderator bittet Sie, Ihr Mikrofon einzuschalten.',
   'unmute.accept': 'Mikrofon einschalten',
   'unmute.decline': 'Stumm bleiben',
+  'unmute.hint': 'Sprechen Sie gerade? Ihr Mikrofon ist aus.',
   'unmute.possible': 'Sie wurden stummgeschaltet. Sie können Ihr Mikrofon selbst wieder einschalten.',
   'unmute.forbidden': 'Nur ein Moderator kann Ihnen das Wort geben. Heben Sie dafür die Hand.',
+
+  'reactions.send': 'Reagieren',
+  'reactions.several': '{name} und {count} weitere',
+  'reactions.busy': 'Zu viele Reaktionen auf einmal. Versuchen Sie es gleich noch einmal.',
+  'reactions.offline': 'Sie können reagieren, sobald die Verbindung wieder steht.',
+  'reaction.yes': 'Daumen hoch',
+  'reaction.applause': 'Applaus',
+  'reaction.heart': 'Herz',
+  'reaction.laughter': 'Lachen',
+  'reaction.surprise': 'Staunen',
+  'reaction.celebration': 'Jubel',
+  'reaction.no': 'Daumen runter',
+
+  'floating.open': 'Bild im Bild',
+  'floating.close': 'Bild im Bild schließen',
+  'floating.failed': 'Der Browser hat Bild im Bild nicht geöffnet.',
 
   'stage.label': 'Teilnehmende und Präsentationen',
   'stage.grid': 'Kacheln',
@@ -114,6 +133,7 @@ export default {
 
   'people.title': 'Personen',
   'people.heading': 'In der Konferenz',
+  'people.browser': 'Im Browser',
   'people.you': '{name} (Sie)',
   'people.more': '{count} weitere',
   'people.moderator': 'Moderator',

@@ -15,6 +15,8 @@ export default {
   'prejoin.ended': 'The conference has ended.',
 
   'settings.title': 'Settings',
+  'settings.muted-hint': 'Tell me when I speak while muted',
+  'settings.reactions': 'Show the reactions of others',
   'settings.language': 'Language',
 
   'device.microphone': 'Microphone',
@@ -86,8 +88,25 @@ export default {
   'unmute.asked': 'The moderator asks you to unmute.',
   'unmute.accept': 'Unmute me',
   'unmute.decline': 'Stay muted',
+  'unmute.hint': 'Are you speaking? Your microphone is off.',
   'unmute.possible': 'You have been muted. You can unmute when you want to speak.',
   'unmute.forbidden': 'Only a moderator can let you speak. Raise your hand to ask.',
+
+  'reactions.send': 'React',
+  'reactions.several': '{name} and {count} more',
+  'reactions.busy': 'Too many reactions at once. Try again in a moment.',
+  'reactions.offline': 'You can react when the connection is back.',
+  'reaction.yes': 'Thumbs up',
+  'reaction.applause': 'Applause',
+  'reaction.heart': 'Heart',
+  'reaction.laughter': 'Laughter',
+  'reaction.surprise': 'Surprise',
+  'reaction.celebration': 'Celebration',
+  'reaction.no': 'Thumbs down',
+
+  'floating.open': 'Picture-in-picture',
+  'floating.close': 'Close picture-in-picture',
+  'floating.failed': 'The browser did not open picture-in-picture.',
 
   'stage.label': 'Participants and shared screens',
   'stage.grid': 'Grid view',
@@ -114,6 +133,7 @@ export default {
 
   'people.title': 'People',
   'people.heading': 'In the conference',
+  'people.browser': 'In a browser',
   'people.you': '{name} (you)',
   'people.more': '{count} more',
   'people.moderator': 'moderator',

@@ -15,6 +15,8 @@ export default {
   'prejoin.ended': 'La conferencia ha terminado.',
 
   'settings.title': 'Ajustes',
+  'settings.muted-hint': 'Avisarme si hablo con el micrófono silenciado',
+  'settings.reactions': 'Mostrar las reacciones de los demás',
   'settings.language': 'Idioma',
 
   'device.microphone': 'Micrófono',
@@ -86,8 +88,25 @@ export default {
   'unmute.asked': 'El moderador te pide que actives el micrófono.',
   'unmute.accept': 'Activar mi micrófono',
   'unmute.decline': 'Seguir en silencio',
+  'unmute.hint': '¿Estás hablando? Tu micrófono está silenciado.',
   'unmute.possible': 'Te han silenciado. Puedes activar el micrófono cuando quieras hablar.',
   'unmute.forbidden': 'Solo un moderador puede darte la palabra. Alza la mano para pedirla.',
+
+  'reactions.send': 'Reaccionar',
+  'reactions.several': '{name} y {count} más',
+  'reactions.busy': 'Demasiadas reacciones a la vez. Inténtalo de nuevo en un momento.',
+  'reactions.offline': 'Podrás reaccionar cuando vuelva la conexión.',
+  'reaction.yes': 'Pulgar arriba',
+  'reaction.applause': 'Aplausos',
+  'reaction.heart': 'Corazón',
+  'reaction.laughter': 'Risa',
+  'reaction.surprise': 'Sorpresa',
+  'reaction.celebration': 'Celebración',
+  'reaction.no': 'Pulgar abajo',
+
+  'floating.open': 'Imagen en imagen',
+  'floating.close': 'Cerrar imagen en imagen',
+  'floating.failed': 'El navegador no ha abierto la imagen en imagen.',
 
   'stage.label': 'Participantes y pantallas compartidas',
   'stage.grid': 'Cuadrícula',
@@ -114,6 +133,7 @@ export default {
 
   'people.title': 'Personas',
   'people.heading': 'En la conferencia',
+  'people.browser': 'En un navegador',
   'people.you': '{name} (tú)',
   'people.more': '{count} más',
   'people.moderator': 'moderador',

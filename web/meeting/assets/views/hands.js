@@ -33,7 +33,7 @@ export function handsView({ meeting, panels, redraw }) {
       drawHand(badge, p);
       setText(name, displayName(meeting, p));
       setText(button, t('hands.lower'));
-      button.ariaLabel = `${t('hands.lower')}: ${p.name}`;
+      button.ariaLabel = `${t('hands.lower')}: ${name.textContent}`;
       button.hidden = !meeting.self.moderator;
       button.onclick = () => lower(p.id);
     }

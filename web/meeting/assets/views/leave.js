@@ -2,6 +2,7 @@
 
 import { element, setOptions } from '../dom.js';
 import { t } from '../i18n.js';
+import { displayName } from './people.js';
 
 /** @param {import('../main.js').Page} page */
 export function leaveView({ meeting, toolbar }) {
@@ -26,7 +27,7 @@ export function leaveView({ meeting, toolbar }) {
     if (!dialog.open) return;
     const others = [...meeting.everybody, ...meeting.lobby].filter(p => p.id !== meeting.self.id);
     const chosen = others.find(p => p.id === successor.value) ?? others[0];
-    setOptions(successor, others.map(p => [p.id, p.name]), chosen?.id ?? '');
+    setOptions(successor, others.map(p => [p.id, displayName(meeting, p)]), chosen?.id ?? '');
     element('successor-field').hidden = element('hand-over').hidden = !chosen;
   };
 }

@@ -3,6 +3,7 @@
 import { create, element, keyedList, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { setAvatar, setIcon } from '../icons.js';
+import { isBrowser, translateMark, withoutMark } from '../language.js';
 import { personMenu } from './personmenu.js';
 
 /**
@@ -35,12 +36,26 @@ export function peopleView({ meeting, panels }) {
 }
 
 /**
- * displayName keeps the suffix "(browser)" of others, so that a typed name cannot pass for a phone number.
+ * displayName keeps the browser mark of others, so that a typed name cannot pass for a phone number.
  * @param {Meeting} meeting
  * @param {{id: string, name: string}} person
  */
 export function displayName(meeting, { id, name }) {
-  return id === meeting.self.id ? t('people.you', { name: name.replace(/ \(browser\)$/, '') }) : name;
+  return id === meeting.self.id ? t('people.you', { name: withoutMark(name) }) : translateMark(name);
+}
+
+/**
+ * drawName is displayName with the mark as an icon. That has an element of its own, so a long name cannot push it out of sight.
+ * @param {HTMLElement} text
+ * @param {HTMLElement} mark
+ * @param {Meeting} meeting
+ * @param {Person} person
+ * @param {(name: string) => string} [phrase] puts words around the name
+ */
+export function drawName(text, mark, meeting, person, phrase = name => name) {
+  mark.hidden = person.id === meeting.self.id || !isBrowser(person.name);
+  setIcon(mark, 'browser', t('people.browser'));
+  setText(text, phrase(mark.hidden ? displayName(meeting, person) : withoutMark(person.name)));
 }
 
 /**
@@ -69,7 +84,8 @@ function participantRow(meeting) {
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
   const name = create('bdi'), notes = create('span', { className: 'soft small' }), signal = create('span');
   const mute = create('button', { className: 'icon' }), menu = personMenu(meeting);
-  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), signal, mute, menu.root);
+  const mark = create('span', { className: 'mark', role: 'img' }), marked = create('span', { className: 'marked' }, name, mark);
+  const root = create('li', {}, avatar, create('span', { className: 'name' }, marked, notes), signal, mute, menu.root);
 
   /** @param {Person} p */
   function update(p) {
@@ -78,7 +94,7 @@ function participantRow(meeting) {
     root.classList.toggle('speaks', speaks);
     root.classList.toggle('lost', Boolean(p.lost));
     setAvatar(avatar, p.name);
-    setText(name, displayName(meeting, p));
+    drawName(name, mark, meeting, p);
     setText(notes, [trouble, p.host && t('people.moderator'), p.interprets && t('people.interpreter'), p.hand && t('people.hand'),
       p.muted ? t('people.muted') : p.soundOnly && t('people.sound-only'), speaks && t('people.speaking')].filter(Boolean).join(' · '));
     mute.hidden = !meeting.self.moderator || p.id === meeting.self.id && !p.silenced;
@@ -97,10 +113,10 @@ function lobbyRow(meeting) {
 
   /** @param {Person} p */
   function update(p) {
-    setText(name, p.name);
+    setText(name, displayName(meeting, p));
     for (const verb of /** @type {const} */ (['admit', 'deny'])) {
       setText(buttons[verb], t(`lobby.${verb}`));
-      buttons[verb].ariaLabel = `${t(`lobby.${verb}`)}: ${p.name}`;
+      buttons[verb].ariaLabel = `${t(`lobby.${verb}`)}: ${name.textContent}`;
       buttons[verb].onclick = () => {
         meeting.command(verb, { id: p.id });
         element('panel-title').focus(); // the row is about to disappear

@@ -3,10 +3,26 @@
 import { drawChoices } from '../devices.js';
 import { element, field } from '../dom.js';
 import { language, languages, setLanguage, t } from '../i18n.js';
+import { preference, remember } from '../preferences.js';
 import { playChime, watchLevel } from '../sound.js';
 
 /** @type {MediaDeviceKind[]} */
 const kinds = ['audioinput', 'audiooutput', 'videoinput'];
+
+/**
+ * preferenceSwitch returns a switch that is on at first, and that the browser remembers.
+ * @param {string} id
+ * @param {() => void} changed
+ */
+export function preferenceSwitch(id, changed) {
+  const input = field(id);
+  input.checked = preference(id) !== 'off';
+  input.addEventListener('change', () => {
+    remember(id, input.checked ? 'on' : 'off');
+    changed();
+  });
+  return input;
+}
 
 /** @param {import('../main.js').Page} page */
 export function settingsView({ room, devices, meeting, panels }) {

@@ -3,6 +3,7 @@
 import { element, field, keyedList } from '../dom.js';
 import { t } from '../i18n.js';
 import { capacity, filmstrip, grid } from '../layout.js';
+import { createFloating } from './floating.js';
 import { Pager } from './pager.js';
 import { createTile } from './tile.js';
 
@@ -44,6 +45,7 @@ class Stage {
   #alone;
   #page;
   #pager;
+  #floating;
   #drawTiles;
 
   /** @param {Page} page */
@@ -56,6 +58,7 @@ class Stage {
       this.#alone = !element('room').classList.contains('alone');
       page.redraw();
     }));
+    this.#floating = createFloating(page);
     this.#pager = new Pager(page.redraw);
     page.meeting.on('end', () => {
       this.#requested = '';
@@ -90,13 +93,19 @@ class Stage {
     const area = areaOf('stage'), boxes = (large ? filmstrip : grid)(area, shown.length);
     this.#drawTiles(shown.map((s, i) => ({ ...s, box: boxes[i], large: s === large, pinned: s.id === this.#pinned, alone })));
 
-    const page = shown.length < sources.length ? shown.filter(isReceived).map(s => ({ id: s.person.id, kind: s.kind })) : undefined;
+    const featured = chosen ?? speaker;
+    queueMicrotask(() => this.#floating.draw(featured)); // after the other views, whose notices it repeats
+    const stageHeight = Math.max(large ? pixelHeight(boxes[0]) : 0, pixelHeight(this.#floating));
+
+    const inSight = !document.hidden && area.width > 0, floats = featured && this.#floating.height > 0;
+    const seen = floats ? [...new Set([featured, ...inSight ? shown : []])] : shown;
+    const page = seen.length < sources.length ? seen.filter(isReceived).map(s => ({ id: s.person.id, kind: s.kind })) : undefined;
     this.#request({
       page,
-      tiles: document.hidden || !area.width ? 0 : Math.min(page?.length ?? limit - 1, maxVideos),
+      tiles: inSight || floats ? Math.min(page?.length ?? limit - 1, maxVideos) : 0,
       height: pixelHeight(boxes.at(-1)),
-      stage: !large || large.own ? null : chosen ? { id: chosen.person.id, kind: chosen.kind } : 'speaker',
-      stageHeight: large ? pixelHeight(boxes[0]) : 0,
+      stage: !stageHeight || !featured || featured.own ? null : chosen ? { id: chosen.person.id, kind: chosen.kind } : 'speaker',
+      stageHeight,
     });
   }
 
@@ -142,7 +151,7 @@ const isReceived = ({ own, stream }) => !own && stream !== undefined;
 /** @param {string} id of an element */
 const areaOf = id => ({ left: 0, top: 0, width: element(id).clientWidth, height: element(id).clientHeight });
 
-/** @param {import('../layout.js').Box} [box] */
+/** @param {{height: number}} [box] */
 const pixelHeight = box => Math.max(0, Math.round((box?.height ?? 0) * Math.min(devicePixelRatio, 2)));
 
 /**

@@ -4,7 +4,7 @@ import { create, setStream, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { setAvatar, setIcon } from '../icons.js';
 import { drawHand } from './hands.js';
-import { displayName, drawSignal, isSpeaking } from './people.js';
+import { displayName, drawName, drawSignal, isSpeaking } from './people.js';
 
 /**
  * @typedef {object} Source
@@ -19,22 +19,24 @@ import { displayName, drawSignal, isSpeaking } from './people.js';
 
 /**
  * @param {import('../meeting.js').Meeting} meeting
- * @param {(id: string) => void} togglePin
- * @param {() => void} toggleAlone
+ * @param {(id: string) => void} [togglePin]
+ * @param {() => void} [toggleAlone]
  */
 export function createTile(meeting, togglePin, toggleAlone) {
   const video = create('video', { autoplay: true, muted: true, defaultMuted: true, playsInline: true, ariaHidden: 'true' });
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
   const name = create('bdi'), muted = create('span', { role: 'img' }), hand = create('span', { className: 'hand', role: 'img' });
   const paused = create('span', { className: 'paused' }), pin = create('button', { className: 'icon pin' });
-  const signal = create('span'), caption = create('p', { className: 'caption' }, muted, name, signal);
+  const mark = create('span', { className: 'mark', role: 'img' });
+  const reaction = create('span', { className: 'reaction', ariaHidden: 'true' }); // reactions.js fills it
+  const signal = create('span'), caption = create('p', { className: 'caption' }, muted, name, mark, signal);
   const enlarge = create('button', { className: 'icon enlarge', onclick: toggleAlone });
-  const root = create('div', { className: 'tile' }, avatar, video, paused, caption, hand, pin, enlarge);
+  const root = create('div', { className: 'tile' }, avatar, video, paused, caption, hand, reaction, pin, enlarge);
 
   /** @param {Tile} tile */
   function update({ id, person, kind, own, stream, box, large, pinned, alone }) {
     const isCamera = kind === 'camera';
-    const label = isCamera ? displayName(meeting, person) : t('stage.screen', { name: displayName(meeting, person) });
+    const label = (/** @type {string} */ who) => isCamera ? who : t('stage.screen', { name: who });
     Object.assign(root.dataset, { participant: person.id, kind, name: person.name });
     root.toggleAttribute('data-self', own);
     root.classList.toggle('large', large);
@@ -45,16 +47,17 @@ export function createTile(meeting, togglePin, toggleAlone) {
     video.classList.toggle('mirrored', own && isCamera);
     setAvatar(avatar, person.name);
     avatar.hidden = Boolean(stream);
-    setText(name, label);
+    drawName(name, mark, meeting, person, label);
     drawSignal(signal, person);
     setText(paused, person.lost ? t('stage.lost') : stream === null ? t('stage.paused') : '');
     setIcon(muted, 'microphoneOff', t('people.muted'));
     muted.hidden = !isCamera || !(own ? meeting.muted : person.muted || person.soundOnly);
     drawHand(hand, person);
     hand.hidden = !isCamera || !person.hand;
-    setIcon(pin, 'pin', t('stage.pin', { name: label }));
+    setIcon(pin, 'pin', t('stage.pin', { name: label(displayName(meeting, person)) }));
     pin.ariaPressed = String(pinned);
-    pin.onclick = () => togglePin(id);
+    pin.onclick = () => togglePin?.(id);
+    pin.hidden = !togglePin;
     setIcon(enlarge, alone ? 'shrink' : 'fullscreen', t(alone ? 'stage.with-others' : 'stage.alone'));
     enlarge.hidden = !large;
   }

@@ -3,6 +3,7 @@
 import { h } from '../dom.js';
 import { t } from '../i18n.js';
 import { icon } from '../icons.js';
+import { withoutMark } from '../language.js';
 import { path } from '../api.js';
 import { link } from '../parts.js';
 import { since, telephone } from '../words.js';
@@ -13,7 +14,7 @@ const faces = 8; // that are shown
 export const face = m => h('span', { class: m.talking ? 'face talks' : 'face', key: m.participantId, title: telephone(m.caller) || t('Number withheld') },
   /^[^\d+]/.test(m.caller) && initials(m.caller) || icon('call'));
 
-const initials = name => (name.replace(/ \(browser\)$/, '').match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}'’]*/gu) ?? []).slice(0, 2).map(w => [...w][0].toUpperCase()).join('');
+const initials = name => (withoutMark(name).match(/[\p{L}\p{N}][\p{L}\p{N}\p{M}'’]*/gu) ?? []).slice(0, 2).map(w => [...w][0].toUpperCase()).join('');
 
 /** speakers tells who is heard now. */
 function speakers(list) {
