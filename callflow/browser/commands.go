@@ -36,7 +36,8 @@ type request struct {
 	File string `json:"file"` // the id of a file to download, or the receipt of one to post
 	Size int64  `json:"size"` // of a file to upload
 
-	Received []string `json:"received"` // the ids of private messages
+	Received []string        `json:"received"` // the ids of private messages
+	History  json.RawMessage `json:"history"`  // a list of signedMessage
 
 	Key    string `json:"key"`    // asks for an acknowledgement; see receipts
 	Own    bool   `json:"own"`    // Do is one of wordCommands
@@ -131,6 +132,8 @@ func (p *page) execute(r request) error {
 		return p.postPrivate(r)
 	case r.Do == "react":
 		return p.react(r)
+	case r.Do == "history":
+		return p.restoreHistory(r)
 	case r.Do == "upload":
 		return p.issueTicket(r, chatfiles.Upload)
 	case r.Do == "download":

@@ -132,7 +132,7 @@ type update struct {
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
 	Standby  []string              `json:"standby,omitempty"` // in the first update; see Config.StandbySockets
 	Migrate  bool                  `json:"migrate,omitempty"` // the page is to reconnect at the standby site now
-	Chat     []textlog.Message     `json:"chat,omitempty"`    // repeated after a reconnect or a move
+	Chat     []signedMessage       `json:"chat,omitempty"`    // repeated after a reconnect or a move
 	Signals  []textlog.Signal      `json:"signals,omitempty"`
 	Results  []result              `json:"results,omitempty"`
 	turn.Grant
@@ -241,6 +241,7 @@ func (p *page) update(now time.Time) {
 	next.self.Receiver = p.receiver
 	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
 	user, readsChat := turn.User{Customer: c.Row.CustomerID, Caller: string(c.Row.ID)}, !lacksPath(c)
+	signer := p.historySigner()
 	reader := reader{id: next.self.ID, since: p.chatSince, history: member.Of(c).Room().ChatHistory}
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		var chat []textlog.Message
@@ -268,7 +269,7 @@ func (p *page) update(now time.Time) {
 		if !u.Self.ClosesAt.IsZero() || !u.Self.AnswerBy.IsZero() {
 			u.Now = now.UTC()
 		}
-		u.Chat, u.Signals, u.Results = chat, signals, p.results.peek()
+		u.Chat, u.Signals, u.Results = signer.sign(chat), signals, p.results.peek()
 		if changed || len(u.Chat)+len(u.Signals)+len(u.Results) > 0 {
 			body, _ := json.Marshal(u) // cannot fail for these types
 			if inform(ctx, updateType, body) == nil {

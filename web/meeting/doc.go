@@ -8,6 +8,7 @@
 //	meeting.js              the meeting's state, and commands to the node
 //	outbox.js               repeats commands until the node acknowledges them
 //	transfer.js, links.js   the chat's files, as the client of files.go; its links
+//	private.js, history.js  private messages and drafts; restores the chat for latecomers
 //	reload.js               carries the call across a reload
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
 //	quality.js              rates the connection

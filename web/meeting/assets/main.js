@@ -1,9 +1,12 @@
 // Wires the page together. A view is a function that sets its elements up, adds its actions and panels, and returns its draw function.
 
 import { Devices } from './devices.js';
+import { field } from './dom.js';
+import { restoreHistory } from './history.js';
 import { translatePage } from './i18n.js';
 import { Meeting } from './meeting.js';
 import { Panels } from './panels.js';
+import { PrivateChat } from './private.js';
 import { surviveReloads } from './reload.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
@@ -11,6 +14,7 @@ import { aloneView } from './views/alone.js';
 import { breakoutView } from './views/breakout.js';
 import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
+import { composerView } from './views/composer.js';
 import { connectionView } from './views/connection.js';
 import { controlsView } from './views/controls.js';
 import { filesView } from './views/files.js';
@@ -24,19 +28,25 @@ import { mutedHintView } from './views/mutedhint.js';
 import { peopleView } from './views/people.js';
 import { prejoinView } from './views/prejoin.js';
 import { reactionsView } from './views/reactions.js';
+import { saveChatView } from './views/savechat.js';
 import { settingsView } from './views/settings.js';
 import { shortcutsView } from './views/shortcuts.js';
 import { stageView } from './views/stage.js';
 import { statusView } from './views/status.js';
 import { keepAwake } from './wakelock.js';
 
-/** @typedef {{room: Room, devices: Devices, meeting: Meeting, toolbar: Toolbar, panels: Panels, redraw: () => void}} Page */
+/**
+ * @typedef {{room: Room, devices: Devices, meeting: Meeting, toolbar: Toolbar, panels: Panels, privateChat: PrivateChat,
+ *   redraw: () => void}} Page
+ */
 
 const room = new Room();
 const devices = new Devices();
 const meeting = new Meeting(devices);
 const toolbar = new Toolbar(redraw);
 const panels = new Panels(toolbar, redraw);
+const privateChat = new PrivateChat(meeting, field('chat-text'));
+const page = { room, devices, meeting, toolbar, panels, privateChat, redraw };
 
 // In the order of their buttons.
 const views = [
@@ -44,7 +54,8 @@ const views = [
   peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
   handsView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
   aloneView,
-].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
+  composerView, saveChatView,
+].map(view => view(page));
 
 function redraw() {
   panels.draw();
@@ -62,6 +73,7 @@ meeting.on('end', () => {
 });
 addEventListener('languagechange', redraw);
 addEventListener('hashchange', () => meeting.calling || location.reload());
-surviveReloads({ room, devices, meeting, toolbar, panels, redraw });
+surviveReloads(page);
+restoreHistory(meeting);
 translatePage();
 redraw();

@@ -15,7 +15,8 @@ import { Video } from './video.js';
  *   & Chatting & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string, turn?: number} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
- * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number}} Message
+ * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number, group?: number, broadcast?: boolean,
+ *   signature?: string}} Message
  * @typedef {Message & {kind: 'private' | 'reaction'}} Signal a message that no node keeps; it may come twice
  * @typedef {{maxFileSize?: number, answerBy?: string, canSignal?: boolean, chatHistory?: boolean, chatSince?: string}} Chatting
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
@@ -26,7 +27,7 @@ import { Video } from './video.js';
  * @typedef {import('./outbox.js').Command} Command
  * @typedef {{seat: string, call: string, name: string, outbox: import('./outbox.js').Entry[]}} SavedCall
  * @typedef {{change: undefined, message: Message & {restored?: boolean}, captions: Caption[], result: Result, done: Command,
- *   failed: Command, signal: Signal, end: Ending}} Events
+ *   failed: Command & {error?: string}, signal: Signal, end: Ending}} Events
  */
 
 export const maxMessages = 500;
@@ -67,6 +68,8 @@ export class Meeting {
   /** @type {Map<string | undefined, (result: Result) => void>} by the keys of their commands */
   #requests = new Map();
   #name = '';
+  /** How far the node's clock is ahead of the browser's, in ms. */
+  #clockOffset = 0;
   /** @type {Map<string, Message>} by id */
   #chat = new Map();
   /** @type {Message[]} from before a reload; they are shown once the page knows its participant */
@@ -97,6 +100,9 @@ export class Meeting {
 
   /** Those with a raised hand, the earliest first. */
   get hands() { return this.people.filter(p => p.hand).sort((a, b) => (a.turn ?? Infinity) - (b.turn ?? Infinity)); }
+
+  /** The time by the node's clock, in ms since 1970. */
+  get now() { return Date.now() + this.#clockOffset; }
 
   get chat() { return [...this.#restored, ...this.#chat.values()]; }
 
@@ -201,7 +207,7 @@ export class Meeting {
   /**
    * @param {string} verb
    * @param {{id?: string, on?: boolean, number?: string, text?: string, language?: string, room?: number, rooms?: number,
-   *   minutes?: number, distribute?: boolean, soft?: boolean, handsOver?: boolean}} [parameters]
+   *   minutes?: number, distribute?: boolean, soft?: boolean, handsOver?: boolean, key?: string}} [parameters]
    */
   command(verb, parameters) { this.#send({ do: verb, ...parameters }); }
 
@@ -235,7 +241,7 @@ export class Meeting {
   #fail(command, { error, text }) {
     const settle = this.#requests.get(command.key);
     if (settle) return settle({ do: command.do, error });
-    this.#emit('failed', command);
+    this.#emit('failed', { ...command, error });
     this.#emit('result', { do: command.do, number: command.number, error, text });
   }
 
@@ -290,6 +296,7 @@ export class Meeting {
   /** @param {Update} update */
   #update({ self, people, count, speaking = [], chat = [], signals = [], results = [], now }) {
     this.resuming = false;
+    if (now) this.#clockOffset = Date.parse(now) - Date.now();
     this.seated = Boolean(self.id);
     if (self.answerBy && now) this.answerBy = performance.now() + Date.parse(self.answerBy) - Date.parse(now);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{do: string, own?: boolean, text?: string, number?: string, file?: string, size?: number, room?: number, on?: boolean,
- *   key?: string, handsOver?: boolean}} Command
+ *   key?: string, handsOver?: boolean, history?: object[]}} Command
  * @typedef {object} Entry
  * @property {Command & {key: string}} command
  * @property {string} [receiver] that it was last sent to

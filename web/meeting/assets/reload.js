@@ -1,7 +1,5 @@
 // Carries the call across a reload, in the tab's sessionStorage. The node holds the seat meanwhile (callflow/browser/unload.go).
 
-import { field } from './dom.js';
-
 /**
  * @typedef {object} Saved
  * @property {import('./meeting.js').SavedCall} call
@@ -11,7 +9,8 @@ import { field } from './dom.js';
  * @property {boolean} microphone
  * @property {boolean} camera
  * @property {import('./meeting.js').Message[]} [chat] the node repeats only the messages of the current breakout room
- * @property {string} [draft]
+ * @property {string} [draft] for everybody
+ * @property {import('./private.js').SavedPrivateChat} [private] apart, because the page of an older release takes the rest for public
  */
 
 /** How long the previous page may take to release its lock, in ms. */
@@ -21,7 +20,7 @@ const lockTimeout = 2000;
  * surviveReloads resumes the tab's call, if it has one, and from then on saves the current call.
  * @param {import('./main.js').Page} page
  */
-export function surviveReloads({ room, devices, meeting, redraw }) {
+export function surviveReloads({ room, devices, meeting, privateChat, redraw }) {
   const storage = tabStorage(`conclave.call.${room.id}`);
   /** @type {Saved | undefined} until the node has accepted or refused it */
   let resumed = storage.read();
@@ -62,7 +61,8 @@ export function surviveReloads({ room, devices, meeting, redraw }) {
     const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
     if (navigation?.type !== 'reload') resumed = saved = withoutDevices(saved);
     if (!room.link) room.restore(saved.details);
-    field('chat-text').value = saved.draft ?? '';
+    privateChat.publicDraft = saved.draft ?? '';
+    if (saved.private) privateChat.restore(saved.private);
     devices.muted = saved.muted || !saved.microphone;
     meeting.resume(room, saved.call, saved.chat ?? []);
   }
@@ -90,7 +90,7 @@ export function surviveReloads({ room, devices, meeting, redraw }) {
   addEventListener('pagehide', ({ persisted }) => {
     const saved = current();
     if (!saved) return meeting.leave();
-    const whole = resumed ? saved : { ...saved, chat: meeting.chat, draft: field('chat-text').value };
+    const whole = resumed ? saved : { ...saved, chat: meeting.chat, draft: privateChat.publicDraft, private: privateChat.saved };
     unloaded = true;
     storage.write(persisted ? withoutDevices(whole) : whole);
     meeting.unload();

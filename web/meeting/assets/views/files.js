@@ -13,7 +13,7 @@ const postInterval = 1000; // ms; the node limits the rate of chat messages
 const saveTime = 60_000; // ms for the browser to read a downloaded file
 
 /** @param {import('../main.js').Page} page */
-export function filesView({ meeting, panels }) {
+export function filesView({ meeting, panels, privateChat }) {
   const chooser = field('chat-files'), button = field('chat-attach');
   /** @type {Promise<unknown>} */
   let queue = Promise.resolve();
@@ -21,6 +21,7 @@ export function filesView({ meeting, panels }) {
   /** @param {File[]} files */
   function share(files) {
     const { canChat, maxFileSize, breakoutRoom: room, broadcasts: on } = meeting.self;
+    if (privateChat.to) return toast(t('private.no-files'));
     if (!canChat) return toast(t('chat.unavailable'));
     if (!maxFileSize) return toast(t('error.files-off'));
     if (files.length > maxAtOnce) return toast(t('files.too-many', { count: maxAtOnce }));
@@ -48,6 +49,7 @@ export function filesView({ meeting, panels }) {
     // Office programs add a picture of the copied text.
     if (!files.length || !meeting.self.maxFileSize || types.includes('text/plain') && types.includes('text/html')) return;
     event.preventDefault();
+    if (privateChat.to) return toast(t('private.no-files'));
     const names = files.slice(0, maxAtOnce).map(file => file.name).join(', ');
     if (await confirmed(t('files.paste', { names }), t('chat.send'))) share(files); // the user has not seen what the clipboard holds
   });
@@ -66,7 +68,7 @@ export function filesView({ meeting, panels }) {
   });
 
   return () => {
-    button.hidden = !meeting.self.maxFileSize;
+    button.hidden = !meeting.self.maxFileSize || Boolean(privateChat.to);
     button.disabled = !meeting.self.canChat;
     setIcon(button, 'attach', t('files.share'));
   };
@@ -97,7 +99,7 @@ export function fileButton(meeting, message) {
  * @param {Blob} content
  * @param {string} name
  */
-function save(content, name) {
+export function save(content, name) {
   const href = URL.createObjectURL(new Blob([content], { type: 'application/octet-stream' }));
   create('a', { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), saveTime);

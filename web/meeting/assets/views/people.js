@@ -12,10 +12,11 @@ import { personMenu } from './personmenu.js';
  */
 
 /** @param {import('../main.js').Page} page */
-export function peopleView({ meeting, panels }) {
+export function peopleView(page) {
+  const { meeting, panels } = page;
   panels.add({ name: 'people', title: 'people.title', place: 'wide', key: 'p', badge: () => meeting.lobby.length + meeting.hands.length });
   element('lobby-view').addEventListener('click', () => panels.open('people'));
-  const drawPeople = keyedList(element('people'), () => participantRow(meeting));
+  const drawPeople = keyedList(element('people'), () => participantRow(page));
   const drawLobby = keyedList(element('lobby'), () => lobbyRow(meeting));
   let announced = meeting.people, announcedRoom = meeting.self.breakoutRoom;
 
@@ -79,11 +80,12 @@ export function drawSignal(target, { lost, weak }) {
   return words;
 }
 
-/** @param {Meeting} meeting */
-function participantRow(meeting) {
+/** @param {import('../main.js').Page} page */
+function participantRow(page) {
+  const { meeting } = page;
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
   const name = create('bdi'), notes = create('span', { className: 'soft small' }), signal = create('span');
-  const mute = create('button', { className: 'icon' }), menu = personMenu(meeting);
+  const mute = create('button', { className: 'icon' }), menu = personMenu(page);
   const mark = create('span', { className: 'mark', role: 'img' }), marked = create('span', { className: 'marked' }, name, mark);
   const root = create('li', {}, avatar, create('span', { className: 'name' }, marked, notes), signal, mute, menu.root);
 

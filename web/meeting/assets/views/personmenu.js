@@ -1,4 +1,4 @@
-// What a moderator can do with one participant.
+// What the user can do with one participant.
 
 import { confirmed, create, setText } from '../dom.js';
 import { dropdown } from '../dropdown.js';
@@ -36,8 +36,8 @@ function itemsFor(meeting, { id, name, host, silenced, listener }) {
   ];
 }
 
-/** @param {Meeting} meeting */
-export function personMenu(meeting) {
+/** @param {import('../main.js').Page} page */
+export function personMenu({ meeting, panels, privateChat }) {
   const button = create('button', { className: 'icon' }), list = create('div');
   const root = create('div', { className: 'person-menu' }, button, list);
   /** @type {HTMLButtonElement[]} */
@@ -46,10 +46,19 @@ export function personMenu(meeting) {
 
   /** @param {Person} person */
   function update(person) {
-    root.hidden = !meeting.self.moderator || person.id === meeting.self.id;
+    const write = () => {
+      privateChat.choose(person);
+      panels.open('chat');
+    };
+    /** @type {Item[]} */
+    const items = [
+      { icon: 'chat', label: 'private.write', hidden: !privateChat.reaches(person), run: write },
+      ...itemsFor(meeting, person).map(item => ({ ...item, hidden: item.hidden || !meeting.self.moderator })),
+    ];
+    root.hidden = items.every(item => item.hidden) || person.id === meeting.self.id;
     if (root.hidden) return;
     setIcon(button, 'more', t('people.options', { name: person.name }));
-    itemsFor(meeting, person).forEach(({ icon, label, hidden = false, run }, i) => {
+    items.forEach(({ icon, label, hidden = false, run }, i) => {
       entries[i] ??= list.appendChild(create('button', { className: 'action' }, create('span'), create('span')));
       const [symbol, text] = entries[i].querySelectorAll('span');
       setIcon(symbol, icon);
