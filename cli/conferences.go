@@ -19,7 +19,7 @@ func conferencesCommand() *cobra.Command {
 it is active, by its room's name. Name a participant by id or by caller.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listConferences(c), showConference(c), conferenceQuality(c), history(c), muteCommand(c, true), muteCommand(c, false),
-				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c), captionsCommand(c),
+				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c), unbanCommand(c), sharingCommand(c), captionsCommand(c),
 				breakoutCommand(c), recallCommand(c), moveCommand(c), broadcastCommand(c), languageCommand(c),
 				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), endCommand(c)}
 		})
@@ -72,6 +72,9 @@ func printState(t task, state v1.ConferenceState) error {
 	}
 	state.Source = v1.Source{} // printed once, below
 	if err := t.one(state); err != nil {
+		return err
+	}
+	if err := printBans(t, state.Bans); err != nil {
 		return err
 	}
 	fmt.Fprintf(t.w, "\nparticipants (%d)\n", len(state.Participants))
@@ -169,6 +172,17 @@ func lockCommand(c *connection, lock bool) *cobra.Command {
 		RunE: c.run(func(t task) error { return t.control(v1.ConferenceEdit{Locked: &lock}, verb+"ed %s") })}
 }
 
+func sharingCommand(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "sharing CONFERENCE moderators|everybody", Short: "Choose who may share a screen", Args: cobra.ExactArgs(2),
+		RunE: c.run(func(t task) error {
+			who := t.args[1]
+			if who != "moderators" && who != "everybody" {
+				return fmt.Errorf("cannot allow screen sharing to %q: give moderators or everybody", who)
+			}
+			return t.control(v1.ConferenceEdit{SharingRestricted: new(who == "moderators")}, who+" may share a screen in %s")
+		})}
+}
+
 // commandConference sends a change to the conference that the first argument names. done has a %s for that name.
 func (t task) commandConference(method, subpath string, body any, done string) error {
 	id, err := t.conference(t.args[0])
@@ -226,14 +240,20 @@ func talkCommand(c *connection) *cobra.Command {
 }
 
 func kick(c *connection) *cobra.Command {
-	return &cobra.Command{Use: "kick CONFERENCE PARTICIPANT", Short: "Remove a participant from a conference", Args: cobra.ExactArgs(2),
+	ban := false
+	cmd := &cobra.Command{Use: "kick CONFERENCE PARTICIPANT", Short: "Remove a participant from a conference", Args: cobra.ExactArgs(2),
 		RunE: c.run(func(t task) error {
 			id, err := t.participant(t.args[0], t.args[1])
 			if err != nil {
 				return err
 			}
+			if ban {
+				return t.ban(id)
+			}
 			return t.sendAndReport(http.MethodDelete, client.Path("participants", id), nil, "%s was removed from %s", t.args[1], t.args[0])
 		})}
+	cmd.Flags().BoolVar(&ban, "ban", false, "also refuse its browser, personal link, SIP user or caller ID until the conference ends")
+	return cmd
 }
 
 func endCommand(c *connection) *cobra.Command {

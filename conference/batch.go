@@ -8,7 +8,7 @@ import (
 )
 
 // AllOrNothing returns one command for several, which a conference executes in order. If it refuses one, none takes effect. They must be
-// commands that the roster decides alone: no chat, digits, parties, captions or starts of recordings.
+// commands that the roster decides alone: no chat, digits, parties, bans, captions or starts of recordings.
 func AllOrNothing(id store.ConferenceID, commands ...Command) Command {
 	k := Command{Verb: Batch, Commands: commands}
 	if len(commands) == 1 {

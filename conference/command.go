@@ -21,7 +21,9 @@ const (
 	Lock          Verb = "lock"           // On
 	Reschedule    Verb = "reschedule"     // Schedule
 	SetRole       Verb = "role"           // Participant, Role
-	Eject         Verb = "eject"          // Participant
+	Eject         Verb = "eject"          // Participant; On: also ban it
+	Unban         Verb = "unban"          // To: the banned participant
+	RestrictShare Verb = "restrict-share" // On: only moderators may share a screen
 	Record        Verb = "record"         // Recording
 	StopRecording Verb = "stop-recording" //
 	End           Verb = "end"            //
@@ -125,6 +127,11 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 			return nil, c.represent(k.By.Participant, k.Party)
 		}, nil
 	}
+	if k.Verb == Eject && k.On {
+		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
+			return r.Ban(now, k.Participant, c.fingerprints(), k.By)
+		}, nil
+	}
 	if k.Verb == ReportStatus {
 		return c.noteStatus(k), nil
 	}
@@ -182,6 +189,10 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.SetRole(now, k.Participant, k.Role, k.By)
 	case Eject:
 		return r.Eject(now, k.Participant, k.By)
+	case Unban:
+		return r.Unban(now, k.To, k.By)
+	case RestrictShare:
+		return r.RestrictSharing(now, k.On, k.By)
 	case StopRecording:
 		return r.StopRecording(now, k.By)
 	case End:

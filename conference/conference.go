@@ -169,6 +169,9 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if a.Newcomer && a.State == nil && !c.transfer.leavesPlace(c.roster, a.Participant) {
 		return nil, ErrGone
 	}
+	if err := a.checkBans(c.roster); err != nil {
+		return nil, err
+	}
 	if a.State == nil || a.Newcomer { // a rejoining participant already had a seat
 		if err := c.roster.Admits(a.Role); err != nil {
 			return nil, err
@@ -335,7 +338,7 @@ func (c *Conference) record(events []roster.Event) {
 	} else {
 		c.reportEvents(events)
 	}
-	c.host.writeHistory(list)
+	c.host.writeHistory(withoutFingerprints(list, events))
 	for _, e := range events {
 		if e.Kind == roster.RoleChanged || e.Kind == roster.OwnerChanged {
 			c.recordRole(e.Participant)

@@ -170,6 +170,8 @@ type Admission struct {
 	// Identity is that of a bridge's party, for the target of a transfer.
 	Identity store.CallerIdentity `json:"Identity,omitzero"`
 	Leg      roster.Leg           `json:"Leg,omitzero"`
+	// Fingerprint is what a ban recognizes the caller by. It is zero unless the conference is that of a room.
+	Fingerprint roster.Fingerprint `json:"Fingerprint,omitzero"`
 	// Chosen is the language of the prompts that only this participant hears. If it is empty, the conference's language is used.
 	Chosen string               `json:"Chosen,omitempty"`
 	Kind   store.ConferenceKind `json:"Kind"`

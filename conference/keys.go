@@ -124,7 +124,7 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 		return &Command{Verb: Lock, On: !r.Locked()}
 	case store.ActionEjectLast:
 		if id, ok := r.LastGuest(); ok {
-			return &Command{Verb: Eject, Participant: id}
+			return &Command{Verb: Eject, Participant: id, On: true}
 		}
 	case store.ActionEnd:
 		return &Command{Verb: End}

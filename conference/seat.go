@@ -44,6 +44,8 @@ type Seat struct {
 	released   chan Release
 	onChange   atomic.Pointer[func()] // see Notify; may be nil
 
+	fingerprint roster.Fingerprint
+
 	// Guarded by the conference's lock.
 	status  Status
 	state   seatState
@@ -62,7 +64,7 @@ type Release struct {
 
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.State,
-		traits: a.Traits, muted: a.Muted,
+		traits: a.Traits, muted: a.Muted, fingerprint: a.Fingerprint,
 		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: cmp.Or(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
@@ -148,7 +150,11 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		if s.newcomer {
 			st = r.Screen(st)
 		}
-		return r.Return(now, s.id, s.caller, st)
+		events, err := r.Return(now, s.id, s.caller, st)
+		return append(events, s.enforceRestoredBans(r, now, events)...), err
+	}
+	if err := r.CheckBans(s.id, s.role, s.traits, s.fingerprint); err != nil { // it may have been banned since the reservation
+		return nil, err
 	}
 	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
 	if err == nil && s.muted {

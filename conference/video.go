@@ -71,6 +71,7 @@ func (b *Branch) settleVideo() {
 			member := sfu.Member{ID: string(m.ID), Node: b.otherNode(cmp.Or(m.Node, v.focus))}
 			mode := b.mode(m.ID)
 			member.Broadcasts = mode.Broadcasts
+			member.NoScreen = v.roster.SharingRestricted() && !m.Moderates()
 			if mode.Hears {
 				member.Visible, member.Sees = v.roster.Sight(m.ID)
 			}

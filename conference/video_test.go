@@ -96,4 +96,21 @@ func TestVideoFollowsTheRoster(t *testing.T) {
 	join(store.RoleSpeaker)
 	join(store.RoleModerator)
 	offered("with a guest in the lobby", "35", "", "5", "", "3")
+
+	moderate := func(k Command) {
+		k.By = By{API: "test"}
+		if err := first.seat.Conference().Do(k); err != nil {
+			t.Fatal(err)
+		}
+	}
+	moderate(Command{Verb: SetRole, Participant: "p3", Role: store.RoleSpeaker})
+	for _, p := range []*sfu.Peer{peers[2], peers[4]} {
+		p.Publish(video.Screen, []sfu.Encoding{{Layer: video.Layer{Codec: video.VP8}}})
+	}
+	offered("with two screens", "3355", "", "55", "", "33")
+	moderate(Command{Verb: RestrictShare, On: true})
+	offered("with restricted sharing", "355", "", "55", "", "3")
+	moderate(Command{Verb: SetRole, Participant: "p3", Role: store.RoleModerator})
+	moderate(Command{Verb: SetRole, Participant: "p5", Role: store.RoleSpeaker})
+	offered("with the roles exchanged", "335", "", "5", "", "33")
 }

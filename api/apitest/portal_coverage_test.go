@@ -57,9 +57,10 @@ var portalModules = map[string]string{
 	"views/room*":          "list-rooms get-person get-room add-room edit-room remove-room get-invitation send-invitation make-join-link",
 	"views/rooms/owner.js": "get-room-owner set-room-owner",
 	"views/conferences.js": "list-conferences get-conference",
-	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant eject-participant
+	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant
 		call-into-room start-captions stop-captions`,
 	"views/breakout.js":   "open-breakout-rooms close-breakout-rooms",
+	"views/bans.js":       "eject-participant unban-participant",
 	"views/ended.js":      "list-participants list-xdrs",
 	"views/recordings.js": "list-recordings",
 	"views/player.js":     "get-recording download-recording remove-recording",

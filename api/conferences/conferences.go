@@ -45,7 +45,7 @@ func registerConferences(s *rest.Server) {
 		Tag:     "Conferences",
 		Summary: "List a conference's events", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.listEvents)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/conferences/{conference}", ID: "control-conference", Tag: "Conferences",
-		Summary: "Lock a conference, mute all participants, or switch the lobby",
+		Summary: "Lock a conference, mute all participants, switch the lobby, or restrict screen sharing",
 		Access:  auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}, Asks: true}, h.controlConference)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/conferences/{conference}/end", ID: "end-conference", Tag: "Conferences",
 		Summary: "End a conference", Access: auth.Manager, Status: http.StatusNoContent,
@@ -208,6 +208,12 @@ func (h conferenceResource) controlConference(ctx context.Context, in *struct {
 	add(conference.Lock, in.Body.Locked)
 	add(conference.SetLobby, in.Body.Lobby)
 	add(conference.MuteAll, in.Body.AllMuted)
+	add(conference.RestrictShare, in.Body.SharingRestricted)
+	if on := in.Body.SharingRestricted; on != nil && *on {
+		if err := h.control.checkGuestRestrictions(); err != nil {
+			return nil, err
+		}
+	}
 	if len(commands) == 0 {
 		return &rest.Empty{}, nil
 	}

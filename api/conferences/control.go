@@ -29,11 +29,12 @@ type Control struct {
 	hosted   func(store.Scope, store.ConferenceID) (store.Conference, bool)
 	logger   hclog.Logger
 	active   Active
+	cluster  backend.Cluster
 }
 
 func NewControl(s *rest.Server) Control {
 	return Control{
-		store: s.Store, database: s.Database, focus: s.Focus, hosted: s.Hosted, logger: s.Logger, active: NewActive(s),
+		store: s.Store, database: s.Database, focus: s.Focus, hosted: s.Hosted, logger: s.Logger, active: NewActive(s), cluster: s.Cluster,
 	}
 }
 

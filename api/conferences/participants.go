@@ -234,11 +234,17 @@ func participantCommands(id store.ParticipantID, edit v1.ParticipantEdit) (list 
 	return list, nil
 }
 
-func (h participantResource) ejectParticipant(ctx context.Context, in *InParticipant) (*rest.Empty, error) {
+func (h participantResource) ejectParticipant(ctx context.Context, in *struct {
+	InParticipant
+	Ban bool `query:"ban" doc:"Also refuse its browser, personal link, SIP user or caller ID until the room's conference ends"`
+}) (*rest.Empty, error) {
 	p, err := h.present(ctx, in.ID())
+	if err == nil && in.Ban {
+		err = h.control.checkGuestRestrictions()
+	}
 	if err != nil {
 		return nil, err
 	}
 	return &rest.Empty{}, h.control.Command(ctx, p.Focus,
-		conference.Command{Verb: conference.Eject, Conference: p.ConferenceID, Participant: p.ID})
+		conference.Command{Verb: conference.Eject, Conference: p.ConferenceID, Participant: p.ID, On: in.Ban})
 }

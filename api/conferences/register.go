@@ -8,5 +8,6 @@ import (
 func Register(s *rest.Server) {
 	registerConferences(s)
 	registerParticipants(s)
+	registerBans(s)
 	registerBreakoutRooms(s)
 }

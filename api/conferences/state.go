@@ -25,6 +25,7 @@ func stateAt(c store.Conference, rows []store.ConferenceEvent, at time.Time) (v1
 	state.Locked, state.AllMuted, state.EndsAt = r.Locked(), r.AllMuted(), r.EndAt()
 	state.RecordingID, state.Lobby = string(r.Recording().ID), r.LobbyOn()
 	state.Languages = r.Languages()
+	state.Bans, state.SharingRestricted = banViews(r), r.SharingRestricted()
 	if b := r.Breakout(); b.Open() && !r.Ended() {
 		state.Breakout = &v1.Breakout{Rooms: int(b.Groups), ClosesAt: b.ClosesAt()}
 	}

@@ -20,7 +20,7 @@ var (
 		"get-invitation", "send-invitation", "make-join-link", "call-into-room",
 		"list-conferences", "get-conference", "list-conference-events", "control-conference", "end-conference",
 		"open-breakout-rooms", "close-breakout-rooms", "start-recording", "stop-recording", "start-captions", "stop-captions",
-		"list-participants", "get-participant", "control-participant", "eject-participant",
+		"list-participants", "get-participant", "control-participant", "eject-participant", "unban-participant",
 		"list-recordings", "get-recording", "download-recording", "remove-recording", "list-recorded-videos", "download-recorded-video",
 		"get-film", "make-film", "download-film", "download-film-captions",
 		"make-recording-link", "list-recording-links", "revoke-recording-link",

@@ -41,7 +41,18 @@ type ConferenceState struct {
 	Languages    []string  `json:"languages,omitempty" nullable:"false" doc:"The language channels"`
 	Captions     bool      `json:"captions,omitempty" doc:"Speech is being recognized"`
 	Participants []Member  `json:"participants" nullable:"false" doc:"Current participants, by join time"`
+
+	Bans              []Ban `json:"bans,omitempty" nullable:"false" doc:"Removed participants who may not join again, the oldest first"`
+	SharingRestricted bool  `json:"sharingRestricted,omitempty" doc:"Only moderators may share a screen"`
 	Source
+}
+
+// Ban keeps a removed participant out of a conference.
+type Ban struct {
+	ParticipantID  string    `json:"participantId"`
+	Caller         string    `json:"caller"`
+	At             time.Time `json:"at"`
+	Unrecognizable bool      `json:"unrecognizable,omitempty" doc:"It can call again: it has no caller ID, or that of another participant"`
 }
 
 // Breakout is the state of a conference's breakout rooms.
@@ -142,6 +153,8 @@ type ConferenceEdit struct {
 	Locked   *bool `json:"locked,omitempty" doc:"Only moderators may join"`
 	Lobby    *bool `json:"lobby,omitempty" doc:"true: new guests wait until they are admitted. false: also admits all who wait"`
 	AllMuted *bool `json:"allMuted,omitempty" doc:"Applies to everyone but moderators, including those who join later"`
+
+	SharingRestricted *bool `json:"sharingRestricted,omitempty" doc:"Only moderators may share a screen. Guests' running shares stop"`
 }
 
 // ParticipantEdit changes only the fields that are set.

@@ -30,10 +30,11 @@ import (
 
 // Header fields of the page's INVITE.
 const (
-	linkHeader   = "Conclave-Link"
-	codeHeader   = "Conclave-Code"
-	secretHeader = "Conclave-Seat" // by which the page is recognized when it reconnects
-	callHeader   = "Conclave-Call" // to which it reconnects
+	linkHeader    = "Conclave-Link"
+	codeHeader    = "Conclave-Code"
+	secretHeader  = "Conclave-Seat"    // by which the page is recognized when it reconnects
+	callHeader    = "Conclave-Call"    // to which it reconnects
+	browserHeader = "Conclave-Browser" // by which a ban recognizes it
 )
 
 const (
@@ -55,6 +56,8 @@ type Config struct {
 	StandbySockets []string
 	// SignalsSupported reports whether all running nodes pass signals on. It is nil outside a cluster.
 	SignalsSupported func() bool
+	// RestrictionsSupported does the same for bans and restricted screen sharing.
+	RestrictionsSupported func() bool
 	// Video returns the server for video, or nil while there is none. It may be nil.
 	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.
@@ -114,6 +117,7 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 	c.Target, c.Row.To = target.Handler, target.Name
 	name := in.From().Display
 	token := header(in, linkHeader)
+	var grant weblink.Join
 	switch {
 	case token == "":
 		if rejection := s.checkCode(c, room, header(in, codeHeader), refusedWrongCode, wrongCode); rejection != nil {
@@ -124,7 +128,7 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 			return rejection
 		}
 	default:
-		grant, err := s.config.LinkKeys.Verify(room, token, c.Now())
+		grant, err = s.config.LinkKeys.Verify(room, token, c.Now())
 		if errors.Is(err, weblink.ErrExpired) {
 			return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired. Ask for a new one.")
 		} else if err != nil {
@@ -134,7 +138,7 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 		c.Step("link", call.OK, string(c.Party.Role)+" of "+room.Name)
 	}
 	c.Row.CustomerID, c.Row.From, c.Row.Withheld = room.CustomerID, displayName(name), false
-	s.attach(c, Identity{Seat: secretHash(in), Role: c.Party.Role})
+	s.attach(c, Identity{Seat: secretHash(in), Role: c.Party.Role, Fingerprint: fingerprintOf(header(in, browserHeader), grant)})
 	return nil
 }
 

@@ -69,6 +69,8 @@ var moderatorVerbs = map[string]conference.Verb{
 	"listener":  conference.SetRole,
 	"moderator": conference.SetRole,
 	"remove":    conference.Eject,
+	"unban":     conference.Unban,
+	"sharing":   conference.RestrictShare,
 	"lock":      conference.Lock,
 	"lobby":     conference.SetLobby,
 	"admit":     conference.Admit,
@@ -146,6 +148,10 @@ func (p *page) execute(r request) error {
 		return errInvalid
 	case member.Of(p.call).Policy().Keys != conference.KeysMenu: // the roster would take it for an application's command
 		return roster.ErrForbidden
+	case verb == conference.RestrictShare && r.On && !p.service.restrictsGuests():
+		return conference.ErrOldNode
+	case verb == conference.Unban:
+		return p.submit(r, conference.Command{Verb: verb, To: r.ID})
 	case verb == conference.Record && !r.On:
 		verb = conference.StopRecording
 	case r.Do == "moderator":

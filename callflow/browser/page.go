@@ -42,6 +42,8 @@ type Saved struct {
 type Identity struct {
 	Seat string     `json:"Seat"` // the hash of its secret
 	Role store.Role `json:"Role"`
+
+	Fingerprint roster.Fingerprint `json:"Fingerprint,omitzero"`
 }
 
 // page is the call.Part and the call.Recovery of a call from the join page.
@@ -106,6 +108,8 @@ type self struct {
 	captioning
 	moderation
 
+	SharingRestricted bool `json:"sharingRestricted,omitempty"` // only moderators may share a screen
+
 	// Receiver identifies the page's receipts, and changes with a failover. Nodes that acknowledge no requests leave it out.
 	Receiver string `json:"receiver,omitempty"`
 
@@ -119,6 +123,8 @@ type moderation struct {
 	CanRecord bool `json:"canRecord,omitempty"`
 	CanCall   bool `json:"canCall,omitempty"`
 	CanSplit  bool `json:"canSplit,omitempty"` // into breakout rooms
+	// CanRestrict is set if all nodes enforce bans and restricted screen sharing.
+	CanRestrict bool `json:"canRestrict,omitempty"`
 	// LastModerator is set if the conference would end for others when this participant leaves.
 	LastModerator bool `json:"lastModerator,omitempty"`
 }
@@ -127,6 +133,7 @@ type moderation struct {
 type update struct {
 	Self     self                  `json:"self"`
 	People   []person              `json:"people,omitempty"` // left out if unchanged
+	Banned   []bannedPerson        `json:"banned,omitempty"` // with People
 	Count    int                   `json:"count"`
 	Now      time.Time             `json:"now,omitzero"` // at first and with self.ClosesAt, because the clock of the browser may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
@@ -142,6 +149,7 @@ func (s *Service) attach(c *call.Call, id Identity) *page {
 	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), receiver: rand.Text(), updateAt: c.Now()}
 	p.dialogReplaced, p.cancelDialog = context.WithCancel(context.Background())
 	c.Attach(p)
+	member.Of(c).Options.Fingerprint = &p.identity.Fingerprint
 	if s.config.Video != nil {
 		pagevideo.Attach(c, s.config.Video, func() bool { return lacksPath(c) })
 	}
@@ -235,6 +243,7 @@ func (p *page) update(now time.Time) {
 	p.updating, p.updateAt = true, now.Add(updateInterval)
 	sent, next, inform := p.sent, p.sent, p.informer()
 	next.self = selfOf(c, member.Of(c))
+	next.self.CanRestrict = next.self.Moderator && p.service.restrictsGuests()
 	next.self.CanCaption = next.self.CanCaption && p.service.config.Captions.Offered()
 	next.self.chatting = sent.self.chatting // messages are queued while the focus is being replaced
 	next.self.Languages, next.self.LastModerator = sent.self.Languages, sent.self.LastModerator
@@ -301,6 +310,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.Silenced, s.Recording = st.MutedByModerator || s.Listener, st.Recording.On()
 	s.Moderator, s.Locked, s.AllMuted = st.Role == store.RoleModerator, st.Locked, st.AllMuted
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby
+	s.SharingRestricted = st.Sharing.Restricted
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
 	s.Captions, s.CanCaption = st.Captions != nil, s.Moderator && m.Room().Captions == store.CaptionsOnDemand
 	s.Uncaptioned = captions.Refused(c)
@@ -314,8 +324,8 @@ func selfOf(c *call.Call, m *member.Member) self {
 // since returns the update for a page that has an older state.
 func (s pageState) since(old pageState) (u update, changed bool) {
 	u = update{Self: s.self, Count: s.roster.count, Speaking: s.roster.speaking}
-	if !slices.Equal(s.roster.people, old.roster.people) {
-		u.People = s.roster.people
+	if !slices.Equal(s.roster.people, old.roster.people) || !slices.Equal(s.roster.banned, old.roster.banned) {
+		u.People, u.Banned = s.roster.people, s.roster.banned
 		return u, true
 	}
 	return u, s.self != old.self || u.Count != old.roster.count || !slices.Equal(u.Speaking, old.roster.speaking)

@@ -16,6 +16,7 @@ const maxListed = 200
 // rosterView is a conference as a page shows it.
 type rosterView struct {
 	people   []person
+	banned   []bannedPerson
 	count    int // in the viewer's room
 	speaking []store.ParticipantID
 }
@@ -82,6 +83,7 @@ func (v *rosterViews) build(r *roster.Roster, from viewpoint) (view rosterView) 
 		}
 	}
 	view.people = append(view.people, lobby...)
+	view.banned = bannedIn(r, from.sees)
 	for _, s := range v.speakers {
 		mode := r.Mode(s.Participant)
 		if s.Talking && mode.Speaks && mode.Whisper.To == "" && mode.Interprets == "" && r.Member(s.Participant).VisibleIn(from.room) {

@@ -37,8 +37,10 @@ func conferenceOf(row store.Conference, who store.ParticipantID) Conference {
 // typeOf returns "" for internal events.
 func typeOf(e roster.Event) store.EventType {
 	switch e.Kind {
-	case roster.MixedAt, roster.Restored, roster.RecordingResumed:
+	case roster.MixedAt, roster.Restored, roster.RecordingResumed, roster.BanRestored:
 		return ""
+	case roster.Unbanned: // its participant has left
+		return store.EventConferenceChanged
 	case roster.Started:
 		return store.EventConferenceStarted
 	case roster.Ended:

@@ -114,6 +114,7 @@ type Refusal struct {
 
 var refusals = []Refusal{
 	{roster.ErrLocked, store.CauseLimit, prompt.IsLocked},
+	{roster.ErrBanned, store.CauseEjected, prompt.Ejected},
 	{roster.ErrFull, store.CauseLimit, prompt.RoomFull},
 	{conference.ErrAccountFull, store.CauseLimit, prompt.AccountFull},
 	{conference.ErrNodeFull, store.CauseLimit, prompt.NodeFull},

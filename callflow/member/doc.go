@@ -24,6 +24,7 @@
 //	member.go, events.go         the interface for call handlers
 //	part.go                      reacts to the events of the call
 //	leave.go                     leaving, and refusals
+//	fingerprint.go               what a ban recognizes a caller by
 //	peer.go                      the call to the second party of a bridge
 //	callee.go                    that party's wait for its caller, after its answer
 //	identity.go, message.go      the identities shown to its parties; their instant messages

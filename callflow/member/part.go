@@ -51,6 +51,9 @@ type SavedRoom struct {
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, ParticipantState: m.Member.returning(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
+	if st := &s.ParticipantState; st.Role != store.RoleModerator {
+		st.Bans = st.Bans.Latest(guestCheckpointBans)
+	}
 	m.outage.saved = m.outage.lasts() && m.call.Answered()
 	if m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)

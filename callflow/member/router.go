@@ -198,6 +198,9 @@ func (r *router) admission(where sites.Assignment) conference.Admission {
 	if m.Policy().TwoParty {
 		a.Identity = m.Identity.Own()
 	}
+	if m.Policy().Keys == conference.KeysMenu {
+		a.Fingerprint = m.fingerprint()
+	}
 	if m.Policy().PairsMedia() {
 		a.Leg, a.Ingress = m.Identity.leg(), c.Node.Place
 	}

@@ -60,7 +60,7 @@ const (
 // releases talk during an upgrade.
 func Codes() rpc.Codes {
 	return rpc.Codes{
-		"locked": roster.ErrLocked, "room-full": roster.ErrFull, "ended": roster.ErrEnded,
+		"locked": roster.ErrLocked, "room-full": roster.ErrFull, "ended": roster.ErrEnded, "banned": roster.ErrBanned,
 		"account-full": conference.ErrAccountFull, "node-full": conference.ErrNodeFull, "gone": conference.ErrGone,
 		"epoch-over": conference.ErrEpochOver,
 		"not-in":     roster.ErrNotIn, "forbidden": roster.ErrForbidden, "hard-muted": roster.ErrHardMuted, "no-such": conference.ErrNoSuch,

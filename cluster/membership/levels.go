@@ -58,6 +58,9 @@ const StayQuestions Feature = "the question to the last participant"
 // Signals are private messages and reactions. An older node refuses them as the focus, and does not pass them to its pages.
 const Signals Feature = "private messages and reactions"
 
+// GuestRestrictions are bans and restricted screen sharing. An older node lets a banned caller in, and forwards every screen.
+const GuestRestrictions Feature = "bans and restricted screen sharing"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -76,6 +79,7 @@ var featureLevels = map[Feature]uint64{
 	QueueFallback:     14,
 	PBXTrunks:         14,
 	PhoneBooks:        14,
+	GuestRestrictions: 14,
 	StayQuestions:     14,
 	Signals:           14,
 	Devices:           14,

@@ -10,6 +10,8 @@
 //     the room stays open, whoever leaves.
 //   - While the lobby is on, each new guest waits in the same way until a moderator admits it. Only moderators see it. People whom
 //     the conference has called skip the lobby (lobby.go).
+//   - A banned participant is refused as far as its fingerprint is recognized, unless it comes as a moderator or is called (bans.go).
+//   - Moderators can restrict screen sharing to themselves (sharing.go).
 //   - When the last moderator of a moderated room leaves, the conference ends after the room's end grace, unless a moderator
 //     rejoins. If the moderator's call was lost, the lost grace applies instead; if that is 0, the conference continues.
 //   - While a moderator is present, there is exactly one owner: the first moderator, and then the one who has been present longest.

@@ -48,6 +48,13 @@ const (
 	Admitted      Kind = "admitted"       // from the lobby
 	SentToLobby   Kind = "sent-to-lobby"  // the guest had joined after a failover, before the lobby was restored
 
+	Banned      Kind = "banned"       // Caller, Ban; Left follows
+	Unbanned    Kind = "unbanned"     // Ban
+	BanRestored Kind = "ban-restored" // Caller, Ban: from the conference that this one replaces
+
+	SharingRestricted Kind = "sharing-restricted" // SharingVersion: only moderators may share a screen
+	SharingAllowed    Kind = "sharing-allowed"    // SharingVersion
+
 	BreakoutOpened   Kind = "breakout-opened"   // Breakout
 	BreakoutChanged  Kind = "breakout-changed"  // Breakout: the number of rooms, or the timer
 	BreakoutEnding   Kind = "breakout-ending"   // the timer closes them at Until
@@ -97,6 +104,9 @@ type Event struct {
 
 	InLobby      bool   `json:"inLobby,omitempty"`
 	LobbyVersion uint32 `json:"lobbyVersion,omitempty"`
+
+	Ban            *Ban   `json:"ban,omitempty"`
+	SharingVersion uint32 `json:"sharingVersion,omitempty"`
 
 	Breakout   *Breakout `json:"breakout,omitempty"`
 	Group      Group     `json:"group,omitempty"`

@@ -27,6 +27,8 @@ type ParticipantState struct {
 	AllMuted  bool      `json:"allMuted,omitempty"`
 	Open      bool      `json:"open,omitempty"`
 	Lobby     Lobby     `json:"lobby,omitzero"`
+	Bans      *BanList  `json:"bans,omitempty"`
+	Sharing   Sharing   `json:"sharing,omitzero"`
 	Breakout  Breakout  `json:"breakout,omitzero"`
 	EndsAt    time.Time `json:"endsAt,omitzero"` // zero: no end is scheduled
 	Recording Recording `json:"recording,omitzero"`
@@ -78,7 +80,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 		return ParticipantState{}, false
 	}
 	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
-		Order: m.Order, Whisper: m.Whisper,
+		Order: m.Order, Whisper: m.Whisper, Bans: r.bans, Sharing: r.sharing,
 		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
 			len(r.members) > 1}
@@ -93,7 +95,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 // Newcomer returns the initial state of a participant who joins in this role.
 func (r *Roster) Newcomer(role store.Role) ParticipantState {
 	return ParticipantState{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
-		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby,
+		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby, Bans: r.bans, Sharing: r.sharing,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Captions: r.Captions()}
 }
 
@@ -141,6 +143,8 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		st.EndsAt = time.Time{} // one has come back since
 	}
 	s.restoreLobby(&st)
+	s.restoreBans(st.Bans)
+	s.restoreSharing(&st)
 	s.restoreBreakout(&st)
 	if st.Bridged {
 		s.bridge(&st)
@@ -168,7 +172,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
 	had.AnswerBy = time.Time{}
-	had.Recording, had.Breakout, had.Captions = Recording{}, Breakout{}, nil // they have events of their own
+	had.Recording, had.Breakout, had.Captions, had.Bans = Recording{}, Breakout{}, nil, nil // they have events of their own
 	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, State: &had})
 	s.endWhispersTo(func(m *Member) bool { return r.isOneSidedWhisper(m) || r.whispersAcross(m) })
 	if st.Role == store.RoleModerator {

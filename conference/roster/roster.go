@@ -77,6 +77,8 @@ type Roster struct {
 	programs    int // among the members
 	inLobby     int // likewise
 	lobby       Lobby
+	bans        *BanList
+	sharing     Sharing
 	locked      bool
 	allMuted    bool
 	open        bool      // not moderated, or a moderator has been in
@@ -248,6 +250,10 @@ func (r *Roster) apply(e Event) {
 		r.locked = e.Kind == Locked
 	case LobbyEnabled, LobbyDisabled:
 		r.lobby = Lobby{On: e.Kind == LobbyEnabled, Version: e.LobbyVersion}
+	case Banned, Unbanned, BanRestored:
+		r.bans = r.bans.with(e)
+	case SharingRestricted, SharingAllowed:
+		r.sharing = Sharing{Restricted: e.Kind == SharingRestricted, Version: e.SharingVersion}
 	case Admitted, SentToLobby:
 		r.setInLobby(r.Member(e.Participant), e.Kind == SentToLobby)
 	case BreakoutOpened, BreakoutChanged, BreakoutClosed:

@@ -17,12 +17,18 @@ func (r *Roster) Summary(now time.Time) []Event {
 	if r.lobby != (Lobby{On: settings.Lobby}) {
 		events = append(events, Event{Kind: pick(r.lobby.On, LobbyEnabled, LobbyDisabled), At: now, LobbyVersion: r.lobby.Version})
 	}
+	for _, b := range r.bans.all() {
+		events = append(events, b.event(BanRestored, now))
+	}
+	if r.sharing != (Sharing{}) {
+		events = append(events, r.sharing.event(now))
+	}
 	if b := r.breakout; b != (Breakout{}) {
 		events = append(events, Event{Kind: pick(b.Open(), BreakoutOpened, BreakoutClosed), At: now, Breakout: &b})
 	}
 	for _, m := range r.members {
 		state, _ := r.StateOf(m.ID)
-		state.Whisper, state.Breakout = Whisper{}, Breakout{} // below, when all are in; above
+		state.Whisper, state.Breakout, state.Bans = Whisper{}, Breakout{}, nil // they have events of their own
 		events = append(events, Event{Kind: Returned, At: m.JoinedAt, Participant: m.ID, Caller: m.Caller, State: &state})
 		if m.Node != (store.Place{}) {
 			events = append(events, Event{Kind: MixedAt, At: now, Participant: m.ID, Node: new(m.Node)})

@@ -71,7 +71,7 @@ func (r *Room) reviewTracks(limit selection.Limit) {
 		}
 		for kind := range video.Kinds {
 			var layers []video.Layer
-			if m.Visible && m.Peer.enabled() && limit < selection.NoVideo && (m.tracks[kind] != nil || len(r.tracks) < r.config.MaxSources) {
+			if m.maySend(kind) && m.Peer.enabled() && limit < selection.NoVideo && (m.tracks[kind] != nil || len(r.tracks) < r.config.MaxSources) {
 				layers = m.Peer.up.layers(kind, r.now)
 			}
 			if t := r.setTrack(m, kind, layers); t != nil {
@@ -86,7 +86,7 @@ func (r *Room) statusOf(m *member, limit selection.Limit) Status {
 	s := Status{Tiles: p.down.tiles}
 	sends, refused := false, false
 	for kind, t := range m.tracks {
-		publishes := m.Visible && p.up.publishes(video.Kind(kind), r.now)
+		publishes := m.maySend(video.Kind(kind)) && p.up.publishes(video.Kind(kind), r.now)
 		sends = sends || publishes
 		if t != nil {
 			s.Send[kind] = t.demand()

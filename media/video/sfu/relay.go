@@ -39,7 +39,7 @@ func (r *Room) receive(from *route, m message) {
 	r.lock()
 	defer r.mu.Unlock()
 	switch about := r.byKey[m.key]; {
-	case about == nil || !about.Visible:
+	case about == nil || !about.maySend(m.kind):
 	case about.Node == from.node:
 		r.fromSource(about, m)
 	case about.Node == "" && about.tracks[m.kind] != nil && slices.Contains(r.audience, from.node):

@@ -36,9 +36,16 @@ type Member struct {
 	Peer    *Peer  // nil if it has no video, or is at another node
 	Visible bool   // others may see it
 	Sees    bool   // it may see others
+	// NoScreen limits a visible member to its camera.
+	NoScreen bool
 	// Group identifies its breakout room, and is 0 in the main room. Members see only their own room, and those who broadcast.
 	Group      int64
 	Broadcasts bool
+}
+
+// maySend reports whether the member may have a track of this kind.
+func (m Member) maySend(kind video.Kind) bool {
+	return m.Visible && (kind != video.Screen || !m.NoScreen)
 }
 
 // shownIn reports whether the viewers of a room may see the member.
@@ -167,6 +174,8 @@ func (r *Room) update(m *member, next Member) {
 	}
 	if !next.Visible || next.Node != m.Node {
 		m.removeTracks()
+	} else if t := m.tracks[video.Screen]; t != nil && next.NoScreen {
+		t.remove()
 	}
 	if p := next.Peer; p != nil {
 		if p.member != m {

@@ -8,7 +8,7 @@ import (
 var (
 	credentialHeaders = []string{"Authorization", "Proxy-Authorization"}
 	// secretHeader matches the names of inter-node tokens and browsers' credentials, and those that carriers and applications tend to use.
-	secretHeader = regexp.MustCompile(`(?i)^(?:Conclave-(?:Handover|Link|Call-Link|Code|Seat)|` +
+	secretHeader = regexp.MustCompile(`(?i)^(?:Conclave-(?:Handover|Link|Call-Link|Code|Seat|Browser)|` +
 		`[\w-]*(?:token|secret|password|passcode|api-?key|access-?code|-pin|-auth|-key|-authorization|cookie))$`)
 	// digestProof matches the hashes against which passwords can be guessed offline.
 	digestProof = regexp.MustCompile(`(?i)\b(?:response|rspauth)\s*=\s*"?([^",]*)`)

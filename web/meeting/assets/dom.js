@@ -94,11 +94,13 @@ export function keyedList(container, createView, ordered) {
  * @param {string} question
  * @param {string} action the label of the confirming button
  * @param {'danger' | 'main'} [look] of that button
+ * @param {Node[]} [details] shown below the question
  * @returns {Promise<boolean>}
  */
-export function confirmed(question, action, look = 'danger') {
+export function confirmed(question, action, look = 'danger', details = []) {
   const dialog = /** @type {HTMLDialogElement} */ (element('confirm'));
   setText(element('confirm-question'), question);
+  element('confirm-details').replaceChildren(...details);
   setText(element('confirm-yes'), action);
   element('confirm-yes').className = look;
   dialog.returnValue = '';

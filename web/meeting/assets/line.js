@@ -1,6 +1,7 @@
 // The call. When its audio loses its way, ICE is restarted. When that fails, or the socket does, a new call names the old one, and the
 // node gives it the same seat.
 
+import { browserID } from './room.js';
 import { Servers } from './servers.js';
 import { causeOf, createAgent, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
 import { Socket, ownServer } from './socket.js';
@@ -94,7 +95,8 @@ export class Line extends EventTarget {
     const { room, link, code, microphone } = this.#wanted;
     const proof = this.#call ? `Conclave-Call: ${this.#call}` : link ? `Conclave-Link: ${link}` : `Conclave-Code: ${code}`;
     const session = attempt.session = attempt.agent.call(`sip:${room}@conclave.invalid`, {
-      mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: this.iceServers },
+      mediaStream: microphone, pcConfig: { iceServers: this.iceServers },
+      extraHeaders: [`Conclave-Seat: ${this.#seat}`, `Conclave-Browser: ${browserID(room)}`, proof],
     });
     session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
     session.on('accepted', ({ response }) => {

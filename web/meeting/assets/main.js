@@ -11,6 +11,7 @@ import { surviveReloads } from './reload.js';
 import { Room } from './room.js';
 import { Toolbar } from './toolbar.js';
 import { aloneView } from './views/alone.js';
+import { bansView } from './views/bans.js';
 import { breakoutView } from './views/breakout.js';
 import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
@@ -52,7 +53,7 @@ const page = { room, devices, meeting, toolbar, panels, privateChat, redraw };
 const views = [
   prejoinView, statusView, controlsView, mutedHintView, reactionsView,
   peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
-  handsView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
+  handsView, bansView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
   aloneView,
   composerView, saveChatView,
 ].map(view => view(page));

@@ -8,13 +8,14 @@ import { Video } from './video.js';
 
 /**
  * @typedef {'muted' | 'silenced' | 'asked' | 'hand' | 'waits' | 'inLobby' | 'moderator' | 'canRecord' | 'canCall' | 'canChat'
- *   | 'listener' | 'whispers' | 'canSplit' | 'canCaption' | 'uncaptioned' | 'lastModerator'} OwnFlag
- * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
+ *   | 'listener' | 'whispers' | 'canSplit' | 'canRestrict' | 'canCaption' | 'uncaptioned' | 'lastModerator'} OwnFlag
+ * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby' | 'sharingRestricted'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
  *   & Chatting & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string, turn?: number} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
+ * @typedef {{id: string, name: string, unrecognizable?: boolean}} Ban
  * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number, group?: number, broadcast?: boolean,
  *   signature?: string}} Message
  * @typedef {Message & {kind: 'private' | 'reaction'}} Signal a message that no node keeps; it may come twice
@@ -22,7 +23,7 @@ import { Video } from './video.js';
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
  * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string, ticket?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
- *   signals?: Signal[], now?: string}} Update
+ *   signals?: Signal[], banned?: Ban[], now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
  * @typedef {import('./outbox.js').Command} Command
  * @typedef {{seat: string, call: string, name: string, outbox: import('./outbox.js').Entry[]}} SavedCall
@@ -42,6 +43,8 @@ export class Meeting {
   everybody = [];
   /** @type {Person[]} */
   lobby = [];
+  /** @type {Ban[]} for a moderator */
+  banned = [];
   count = 0;
   /** When a user who is asked whether to stay is disconnected, by performance.now(). */
   answerBy = 0;
@@ -294,7 +297,7 @@ export class Meeting {
   }
 
   /** @param {Update} update */
-  #update({ self, people, count, speaking = [], chat = [], signals = [], results = [], now }) {
+  #update({ self, people, banned = [], count, speaking = [], chat = [], signals = [], results = [], now }) {
     this.resuming = false;
     if (now) this.#clockOffset = Date.parse(now) - Date.now();
     this.seated = Boolean(self.id);
@@ -307,6 +310,7 @@ export class Meeting {
       const room = this.everybody.find(p => p.id === self.id)?.breakoutRoom;
       this.people = this.everybody.filter(p => !self.moderator || p.breakoutRoom === room || p.broadcasts);
       this.lobby = people?.filter(p => p.inLobby) ?? [];
+      this.banned = banned;
     }
     if (this.#devices.muted && !this.sharesSound && self.id && !self.muted) this.#line?.wish('mute');
     for (const capture of [this.#devices.camera, this.#devices.screen]) {
@@ -323,6 +327,7 @@ export class Meeting {
   /** @param {Ending} ending */
   #end(ending) {
     if (ending.cause === 'ejected' && this.self.inLobby) ending.cause = 'not-admitted';
+    if (ending.cause === 'ejected' && !this.self.id && !this.resuming) ending.cause = 'banned';
     if (this.resuming && ending.cause === 'lost') ending.cause = 'seat-expired';
     this.resuming = false;
     this.video?.close();

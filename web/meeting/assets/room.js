@@ -1,5 +1,7 @@
 // The room in the page's address, and what the node tells about it before the call (prejoin.go).
 
+import { preference, remember } from './preferences.js';
+
 /**
  * @typedef {object} Details
  * @property {string} name
@@ -13,6 +15,16 @@
 
 const timeout = 8000; // ms
 const maxRefreshInterval = 300; // s; the schedule may change while somebody waits
+
+/**
+ * browserID returns the id by which a ban recognizes this browser. Each room has its own, so that it cannot track the user.
+ * @param {string} room
+ */
+export function browserID(room) {
+  const key = `browser.${room.toLowerCase()}`;
+  if (!preference(key)) remember(key, crypto.randomUUID());
+  return preference(key);
+}
 
 /** Room dispatches change. */
 export class Room extends EventTarget {

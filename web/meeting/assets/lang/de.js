@@ -37,6 +37,7 @@ export default {
   'camera.lost': 'Ihre Kamera wurde getrennt.',
 
   'screen.missing': 'Ihr Bildschirm lässt sich nicht teilen. Prüfen Sie die Datenschutzeinstellungen des Systems.',
+  'screen.restricted': 'Zurzeit dürfen nur Moderatoren ihren Bildschirm teilen.',
 
   'status.joining': 'Beitritt läuft…',
   'status.connecting': 'Verbindung wird hergestellt…',
@@ -157,6 +158,17 @@ export default {
   'people.remove': 'Aus der Konferenz entfernen',
   'people.remove-question': '{name} aus der Konferenz entfernen?',
   'people.remove-confirm': 'Entfernen',
+  'bans.ban': 'Bis zum Ende der Konferenz aussperren',
+  'bans.browser-hint':
+    'Sperrt diesen Browser, unter jedem Namen. Private Fenster, andere Browser und Telefone hält das nicht auf.',
+  'bans.phone-hint':
+    'Sperrt diese Nummer, auch für Kollegen, die sie nutzen. Anonyme Anrufe, andere Telefone und Browser hält es nicht auf.',
+  'bans.moderator-hint': 'Link und Code für Moderatoren gelten weiterhin.',
+  'bans.lobby': 'Warteraum einschalten',
+  'bans.lobby-hint': 'Der sichere Weg: Jeder neue Gast wartet, bis Sie ihn einlassen.',
+  'bans.heading': 'Entfernt',
+  'bans.lift': 'Wieder zulassen',
+  'bans.unrecognizable': 'Diese Person ist nicht wiederzuerkennen und kann zurückkehren. Nutzen Sie den Warteraum.',
   'people.joined': '{name} ist beigetreten.',
   'people.left': '{name} ist gegangen.',
 
@@ -228,6 +240,8 @@ export default {
   'moderation.lobby-hint': 'Neue Gäste warten auf Einlass. Ausschalten lässt alle ein.',
   'moderation.lock': 'Konferenz sperren',
   'moderation.lock-hint': 'Keine weiteren Gäste können beitreten.',
+  'moderation.sharing': 'Bildschirmfreigabe einschränken',
+  'moderation.sharing-hint': 'Nur Moderatoren können teilen. Freigaben von Gästen enden.',
   'moderation.record': 'Aufnehmen',
   'moderation.record-hint': 'Alle sehen einen roten Hinweis.',
   'moderation.captions': 'Untertitel',
@@ -303,6 +317,7 @@ export default {
   'ending.busy': 'Der Konferenzdienst ist ausgelastet. Versuchen Sie es gleich noch einmal.',
   'ending.denied': 'Sie können von hier aus nicht teilnehmen.',
   'ending.ejected': 'Der Moderator hat Sie aus der Konferenz entfernt.',
+  'ending.banned': 'Sie wurden aus dieser Konferenz entfernt. Sie können erst wieder beitreten, wenn ein Moderator es erlaubt.',
   'ending.not-admitted': 'Der Moderator hat Sie nicht eingelassen.',
   'ending.refused': 'Die Konferenz ist zurzeit nicht zugänglich.',
   'ending.limit': 'Die Konferenz ist gesperrt oder voll.',

@@ -37,6 +37,7 @@ export default {
   'camera.lost': 'Tu cámara se ha desconectado.',
 
   'screen.missing': 'No se puede compartir tu pantalla. Revisa los ajustes de privacidad del sistema.',
+  'screen.restricted': 'Por ahora solo los moderadores pueden compartir pantalla.',
 
   'status.joining': 'Entrando…',
   'status.connecting': 'Conectando…',
@@ -157,6 +158,16 @@ export default {
   'people.remove': 'Expulsar de la conferencia',
   'people.remove-question': '¿Expulsar a {name} de la conferencia?',
   'people.remove-confirm': 'Expulsar',
+  'bans.ban': 'Impedir que vuelva a esta conferencia',
+  'bans.browser-hint': 'Bloquea este navegador, con cualquier nombre. No detiene una ventana privada, otro navegador ni un teléfono.',
+  'bans.phone-hint':
+    'Bloquea este número, también para quienes lo comparten. No detiene llamadas anónimas, otros teléfonos ni navegadores.',
+  'bans.moderator-hint': 'El enlace o código de moderador siempre permite entrar.',
+  'bans.lobby': 'Activar la sala de espera',
+  'bans.lobby-hint': 'Lo más seguro: cada nuevo invitado espera a que lo admitas.',
+  'bans.heading': 'Expulsados',
+  'bans.lift': 'Permitir volver',
+  'bans.unrecognizable': 'No se puede reconocer a esta persona y puede volver. Usa la sala de espera.',
   'people.joined': '{name} se ha unido.',
   'people.left': '{name} ha salido.',
 
@@ -228,6 +239,8 @@ export default {
   'moderation.lobby-hint': 'Los nuevos invitados esperan. Al desactivarla entran todos.',
   'moderation.lock': 'Bloquear la conferencia',
   'moderation.lock-hint': 'No pueden entrar más invitados.',
+  'moderation.sharing': 'Restringir la pantalla compartida',
+  'moderation.sharing-hint': 'Solo comparten los moderadores. Los invitados dejan de compartir.',
   'moderation.record': 'Grabar',
   'moderation.record-hint': 'Todos ven un aviso rojo.',
   'moderation.captions': 'Subtítulos',
@@ -303,6 +316,7 @@ export default {
   'ending.busy': 'El servicio está saturado. Inténtalo de nuevo en un momento.',
   'ending.denied': 'No puedes unirte desde aquí.',
   'ending.ejected': 'El moderador te ha expulsado de la conferencia.',
+  'ending.banned': 'Te han expulsado de esta conferencia. Solo puedes volver si un moderador lo permite.',
   'ending.not-admitted': 'El moderador no te ha dejado entrar.',
   'ending.refused': 'La conferencia no admite a nadie ahora.',
   'ending.limit': 'La conferencia está bloqueada o llena.',

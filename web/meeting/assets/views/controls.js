@@ -7,6 +7,7 @@ import { toast } from './status.js';
 /** @param {import('../main.js').Page} page */
 export function controlsView({ meeting, devices, toolbar }) {
   const { camera, screen } = devices;
+  const mayShare = () => meeting.self.moderator || !meeting.self.sharingRestricted;
   toolbar.add({
     id: 'mute', place: 'bar', key: 'm',
     state: () => meeting.muted
@@ -26,7 +27,12 @@ export function controlsView({ meeting, devices, toolbar }) {
     state: () => screen.stream
       ? { icon: 'screen', label: t('toolbar.stop-sharing'), active: true }
       : { icon: 'screen', label: t('toolbar.share'), hidden: !meeting.canSendVideo || !navigator.mediaDevices?.getDisplayMedia },
-    run: () => screen.toggle(),
+    run: () => mayShare() ? screen.toggle() : toast(t('screen.restricted')),
+  });
+  meeting.on('change', () => {
+    if (mayShare() || !screen.stream && !screen.opening) return;
+    screen.close(); // or lifting the restriction would show the screen unasked
+    toast(t('screen.restricted'));
   });
   toolbar.add({
     id: 'hand', place: 'bar', key: 'r',

@@ -6,7 +6,8 @@ import { toast } from './status.js';
 
 /** Each switch has a command, and the flag by which the node reports its state. */
 const switches = /** @type {const} */ ([
-  ['mute-all', 'allMuted'], ['lobby', 'lobby'], ['lock', 'locked'], ['record', 'recording'], ['captions', 'captions'],
+  ['mute-all', 'allMuted'], ['lobby', 'lobby'], ['lock', 'locked'], ['sharing', 'sharingRestricted'],
+  ['record', 'recording'], ['captions', 'captions'],
 ]);
 
 /** @param {import('../main.js').Page} page */
@@ -25,7 +26,8 @@ export function moderationView({ meeting, panels }) {
       setText(title, t(`moderation.${verb}`));
       setText(hint, t(`moderation.${verb}-hint`));
       input.checked = Boolean(meeting.self[flag]);
-      label.hidden = verb === 'record' && !meeting.self.canRecord || verb === 'captions' && !meeting.self.canCaption;
+      label.hidden = verb === 'record' && !meeting.self.canRecord || verb === 'captions' && !meeting.self.canCaption
+        || verb === 'sharing' && !meeting.video?.available;
     };
   });
 

@@ -4,6 +4,7 @@ import { confirmed, create, setText } from '../dom.js';
 import { dropdown } from '../dropdown.js';
 import { t } from '../i18n.js';
 import { setIcon } from '../icons.js';
+import { askToRemove } from './bans.js';
 
 /**
  * @typedef {import('../meeting.js').Meeting} Meeting
@@ -20,9 +21,6 @@ function itemsFor(meeting, { id, name, host, silenced, listener }) {
   const appoint = async () => {
     if (await confirmed(t('people.appoint-question', { name }), t('people.appoint'), 'main')) meeting.command('moderator', { id });
   };
-  const remove = async () => {
-    if (await confirmed(t('people.remove-question', { name }), t('people.remove-confirm'))) meeting.command('remove', { id });
-  };
   return [
     host
       ? { icon: 'person', label: 'people.dismiss', run: () => meeting.command('listener', { id, on: false }) }
@@ -32,7 +30,7 @@ function itemsFor(meeting, { id, name, host, silenced, listener }) {
       icon: listener ? 'camera' : 'cameraOff', label: listener ? 'people.promote' : 'people.demote',
       hidden: host || !meeting.video?.available, run: () => meeting.command('listener', { id, on: !listener }),
     },
-    { icon: 'remove', label: 'people.remove', run: remove },
+    { icon: 'remove', label: 'people.remove', run: () => askToRemove(meeting, { id, name, host }) },
   ];
 }
 

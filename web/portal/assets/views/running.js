@@ -8,6 +8,7 @@ import { tick } from '../forms.js';
 import { icon } from '../icons.js';
 import { since, telephone } from '../words.js';
 import { ask, dialog, toast } from '../dialogs.js';
+import { askToRemove, bansPanel } from './bans.js';
 import { breakoutButtons, breakoutState, placementButtons, placementWords } from './breakout.js';
 import { face } from './live.js';
 import { quality } from './quality.js';
@@ -48,6 +49,8 @@ export function draw(c) {
         { title: t('Nobody else can join a locked conference') }),
       c.roomId && button(c.lobby ? t('Turn lobby off') : t('Turn lobby on'), () => edit(path('conferences', c.id), { lobby: !c.lobby }),
         { title: c.lobby ? t('Admits all who wait') : t('New guests wait until they are admitted') }),
+      !c.twoParty && button(c.sharingRestricted ? t('Allow screen sharing') : t('Restrict screen sharing'),
+        () => edit(path('conferences', c.id), { sharingRestricted: !c.sharingRestricted }), { title: t('All but moderators') }),
       breakoutButtons(c),
       button(c.allMuted ? t('Unmute all') : t('Mute all'), () => edit(path('conferences', c.id), { allMuted: !c.allMuted }),
         { title: t('All but moderators') }),
@@ -77,8 +80,9 @@ export function draw(c) {
           : c.participants.length > 1 && button(t('Whisper'), () => aside(c, m),
             { title: t('Only one other participant hears this one') }),
         placementButtons(c, m, name(m)),
-        button(t('Remove'), () => drop(m)))],
+        button(t('Remove'), () => askToRemove(c, m, name(m))))],
     ].filter(Boolean), c.participants, t('Nobody is in this conference.'))),
+    bansPanel(c, may, name),
     may && c.roomId && panel(t('Dial out'), h('form', { class: 'actions', key: 'call', onsubmit: event => callIn(c, event.target) },
       h('label', null, h('span', { class: 'hidden' }, t('Phone number')),
         h('input', { type: 'tel', id: 'number', autocomplete: 'off', placeholder: '+49 89 123456', required: true })),
@@ -100,12 +104,6 @@ async function aside(c, m) {
     tick(t('In private'), 'private', false, { says: t('The two hear nobody else.') })];
   return await dialog(t('Whisper: {name}', { name: name(m) }), fields, t('Start whisper'), false,
     data => edit(path('participants', m.id), { talksTo: data.get('to'), private: data.has('private') })) !== null;
-}
-
-async function drop(m) {
-  if (!await ask(t('Remove {name}?', { name: name(m) }),
-    t('The call ends. Anyone who has the code can call again, unless you lock the conference.'), t('Remove'), true)) return false;
-  await remove(path('participants', m.id));
 }
 
 async function end(c) {

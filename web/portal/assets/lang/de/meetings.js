@@ -355,8 +355,16 @@ export default {
   'The two hear nobody else.': 'Die beiden hören sonst niemanden.',
   'Whisper: {name}': 'Flüstern: {name}',
   'Start whisper': 'Flüstern starten',
-  'The call ends. Anyone who has the code can call again, unless you lock the conference.':
-    'Der Anruf endet. Wer den Code hat, kann erneut anrufen, sofern Sie die Konferenz nicht sperren.',
+  'Keep out until the conference ends': 'Bis zum Ende der Konferenz aussperren',
+  'Allow back': 'Wieder zulassen',
+  'This person cannot be recognized, and can return. Use the lobby.':
+    'Diese Person ist nicht wiederzuerkennen und kann zurückkehren. Nutzen Sie den Warteraum.',
+  'Restrict screen sharing': 'Bildschirmfreigabe einschränken',
+  'Allow screen sharing': 'Bildschirmfreigabe erlauben',
+  'Removed participants': 'Entfernte Teilnehmer',
+  'The participant’s call ends.': 'Der Anruf des Teilnehmers endet.',
+  'Blocks this browser or number, also for colleagues who share it. Other devices and the moderator’s code still get in.':
+    'Sperrt diesen Browser oder diese Nummer, auch für Kollegen, die sie nutzen. Andere Geräte und den Moderatorcode sperrt es nicht.',
   'End the conference of {name}?': 'Konferenz von {name} beenden?',
   '{count} people are in. All calls end.': '{count} Personen nehmen teil. Alle Anrufe enden.',
   '{count} people are in. All calls end..one': '{count} Person nimmt teil. Alle Anrufe enden.',

@@ -354,8 +354,16 @@ export default {
   'The two hear nobody else.': 'Los dos no oyen a nadie más.',
   'Whisper: {name}': 'Susurrar: {name}',
   'Start whisper': 'Iniciar susurro',
-  'The call ends. Anyone who has the code can call again, unless you lock the conference.':
-    'La llamada finaliza. Quien tenga el código puede volver a llamar, salvo que usted bloquee la conferencia.',
+  'Keep out until the conference ends': 'Impedir que vuelva a esta conferencia',
+  'Allow back': 'Permitir volver',
+  'This person cannot be recognized, and can return. Use the lobby.':
+    'No se puede reconocer a esta persona y puede volver. Usa la sala de espera.',
+  'Restrict screen sharing': 'Restringir la pantalla compartida',
+  'Allow screen sharing': 'Permitir compartir pantalla',
+  'Removed participants': 'Participantes expulsados',
+  'The participant’s call ends.': 'La llamada del participante termina.',
+  'Blocks this browser or number, also for colleagues who share it. Other devices and the moderator’s code still get in.':
+    'Bloquea este navegador o número, también para quienes lo comparten. No bloquea otros dispositivos ni el código de moderador.',
   'End the conference of {name}?': '¿Finalizar la conferencia de {name}?',
   '{count} people are in. All calls end.': 'Hay {count} personas. Todas las llamadas finalizarán.',
   '{count} people are in. All calls end..one': 'Hay {count} persona. Todas las llamadas finalizarán.',
