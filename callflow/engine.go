@@ -132,7 +132,7 @@ func New(c Config) *Engine {
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,
 		EarlyMedia: earlymedia.Service{Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Links: c.Cluster.Links},
 		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Silent: c.Cluster.Silent, Inside: e.hairpins,
-		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video, PBXs: e.PBXs,
+		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video, PBXs: e.PBXs, Focus: e.Focus,
 	})
 	e.Emergency = emergency.New(e.Node, emergency.Config{Directory: e.Directory, Dialer: e.Dialer, Registrar: e.Registrar,
 		Caller: e.claimedUser})

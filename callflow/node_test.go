@@ -197,7 +197,7 @@ func (n *testNode) register(db *sqlstore.Store) {
 			Sounds: sounds.New(sounds.Config{Client: &http.Client{}, Clock: e.Node.Clock, Logger: e.Node.Logger}),
 		},
 	})
-	e.Register(store.ApplicationConference, conferencing.New(e.Codes, e.Dialer, dialogue.DefaultConfig()))
+	e.Register(store.ApplicationConference, conferencing.New(e.Codes, e.Dialer, e.Focus, dialogue.DefaultConfig()))
 	e.Register(store.ApplicationForward, bridge.New(db))
 	e.Register(store.ApplicationCallback, callback.New(e.Node, e.Dialer, db, db))
 	e.Register(store.ApplicationProgram, n.control)

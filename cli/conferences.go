@@ -21,7 +21,7 @@ it is active, by its room's name. Name a participant by id or by caller.`,
 			return []*cobra.Command{listConferences(c), showConference(c), conferenceQuality(c), history(c), muteCommand(c, true), muteCommand(c, false),
 				listAdHocConferences(c), lobbyCommand(c), admitCommand(c), denyCommand(c), unbanCommand(c), sharingCommand(c), captionsCommand(c),
 				breakoutCommand(c), recallCommand(c), moveCommand(c), broadcastCommand(c), languageCommand(c),
-				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), endCommand(c)}
+				roleCommand(c), talkCommand(c), kick(c), lockCommand(c, true), lockCommand(c, false), extendCommand(c), endCommand(c)}
 		})
 }
 

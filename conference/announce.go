@@ -91,6 +91,10 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 		b.playToAll(b.announce.say(prompt.ModeratorLeft)...)
 	case roster.ClosingSoon:
 		b.playToAll(b.announce.say(b.announce.library.Ends(b.announce.language, e.At, e.Until)...)...)
+	case roster.ExtensionOffered:
+		b.offerExtension()
+	case roster.Extended:
+		b.announceExtension(e)
 	case roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:
 		b.soundRecording(e)
 	case roster.BreakoutEnding:

@@ -35,13 +35,15 @@ func (c *Caller) placementKey(now time.Time, action store.Action) *Command {
 	return nil
 }
 
-// offered reports whether a key of placementKey is of use to a member now. It is true for all other keys.
+// offered reports whether a key is of use to a member now. It is true for the keys that always are.
 func offered(r *roster.Roster, m *roster.Member, action store.Action) bool {
 	switch action {
 	case store.ActionBreakout:
 		return m.Moderates()
 	case store.ActionVisit, store.ActionBroadcast:
 		return m.Moderates() && r.Breakout().Open()
+	case store.ActionExtend:
+		return m.Moderates() && !r.ClosesAt().IsZero()
 	case store.ActionHelp:
 		return m.Group != 0
 	case store.ActionLanguage:

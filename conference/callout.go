@@ -84,16 +84,16 @@ func (c *Caller) dial(now time.Time, digit byte) {
 // conference, which has dialled it already.
 const callInviteesDelay = 5 * time.Second
 
-// callInvitees dials the room's list of invitees. The lock is held.
+// callInvitees dials the room's list of invitees, but not while a moderator has opened the room early. The lock is held.
 func (c *Conference) callInvitees(r *roster.Roster, now time.Time) {
 	if c.policy.Dial != DialList || c.inviteesCalled || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
 		return
 	}
-	if r.Len() == 0 || now.Sub(c.row.StartedAt) < callInviteesDelay {
+	if r.Len() == 0 || now.Sub(c.row.StartedAt) < callInviteesDelay || !r.Scheduled(now) {
 		return
 	}
 	c.inviteesCalled = true
-	if c.moved || c.row.Kind != store.KindMain {
+	if c.moved && r.Scheduled(c.row.StartedAt) || c.row.Kind != store.KindMain {
 		return
 	}
 	for _, number := range c.room.Calls {

@@ -19,7 +19,8 @@ const (
 	Mute          Verb = "mute"           // Participant, On, Soft
 	MuteAll       Verb = "mute-all"       // On
 	Lock          Verb = "lock"           // On
-	Reschedule    Verb = "reschedule"     // Schedule
+	Reschedule    Verb = "reschedule"     // Schedule; On: the room lets conferences run over
+	Extend        Verb = "extend"         // Until
 	SetRole       Verb = "role"           // Participant, Role
 	Eject         Verb = "eject"          // Participant; On: also ban it
 	Unban         Verb = "unban"          // To: the banned participant
@@ -64,6 +65,7 @@ type Command struct {
 	Role        store.Role          `json:"Role,omitempty"`
 	Recording   RecordingOptions    `json:"Recording,omitzero"`
 	Schedule    schedule.Schedule   `json:"Schedule,omitzero"`
+	Until       time.Time           `json:"Until,omitzero"`
 	Messages    []textlog.Message   `json:"Messages,omitempty"`
 	Signals     []textlog.Signal    `json:"Signals,omitempty"`
 	Breakout    roster.BreakoutPlan `json:"Breakout,omitzero"`
@@ -84,7 +86,7 @@ func Refuses(err error) bool {
 	for _, refusal := range []error{
 		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrWhisperToSelf,
 		roster.ErrNotInLobby, ErrOldNode, ErrNoRecorder, ErrWaiting, recording.ErrNoOpus, textlog.ErrBusy,
-		roster.ErrNoGroup, roster.ErrNoLanguage, roster.ErrUnsuitable,
+		roster.ErrNoGroup, roster.ErrNoLanguage, roster.ErrUnsuitable, roster.ErrNoEnd, roster.ErrOverlong,
 		ErrNoRecognizer, ErrNoCaptions,
 	} {
 		if errors.Is(err, refusal) {
@@ -184,7 +186,9 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 	case SetLanguage:
 		return r.SetLanguage(now, k.Participant, k.Language, k.On, k.By)
 	case Reschedule:
-		return r.Reschedule(now, k.Schedule, k.By)
+		return r.Reschedule(now, k.Schedule, k.On, k.By)
+	case Extend:
+		return r.Extend(now, k.Until, k.By)
 	case SetRole:
 		return r.SetRole(now, k.Participant, k.Role, k.By)
 	case Eject:

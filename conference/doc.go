@@ -23,6 +23,7 @@
 //	promotion.go                      a bridge that becomes a conference
 //	alone.go                          releases a last participant who does not answer
 //	leaving.go                        moving a conference to another node
+//	overtime.go                       extending a scheduled conference, and finding one that runs outside its schedule
 //	epochs.go                         fencing: an ended epoch is never reopened
 //	recent.go                         buffering another node's recording, for failover
 //

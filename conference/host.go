@@ -74,6 +74,8 @@ type Config struct {
 	Relays bool
 	// Recognizes is set if this node has a speech recognizer.
 	Recognizes bool
+	// Timetables reports whether all nodes support roster.Timetable. It must not block. It is nil on a node without a cluster.
+	Timetables func() bool
 	// CaptionsMissed is called when a room that always has captions gets none for lack of a recognizer. It may be nil.
 	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
@@ -204,6 +206,8 @@ type Admission struct {
 	// Traits and Muted are the initial state of a new participant.
 	Traits roster.Traits `json:"Traits,omitzero"`
 	Muted  bool          `json:"Muted,omitempty"`
+	// Timetable is that by which a new participant was admitted outside the room's schedule.
+	Timetable roster.Timetable `json:"Timetable,omitzero"`
 	// CallsPeer is set if the ingress of a bridge's first party calls the second one, so that the focus must not.
 	CallsPeer bool `json:"CallsPeer,omitempty"`
 	// AccountLimit is the account's limit of conference participants; 0 means no limit. The Host counts those on this node. The

@@ -40,6 +40,8 @@ func (c *Caller) Refused(err error) {
 	switch {
 	case errors.Is(err, roster.ErrHardMuted):
 		c.Say(prompt.MutedByModerator)
+	case errors.Is(err, roster.ErrNoEnd), errors.Is(err, roster.ErrOverlong):
+		c.Say(prompt.CannotExtend)
 	case errors.Is(err, roster.ErrForbidden), errors.Is(err, roster.ErrNoRecording), errors.Is(err, ErrNoRecorder),
 		errors.Is(err, ErrOldNode), errors.Is(err, recording.ErrNoOpus), errors.Is(err, roster.ErrNoGroup):
 		c.Say(prompt.UnknownKey)
@@ -126,6 +128,8 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 		if id, ok := r.LastGuest(); ok {
 			return &Command{Verb: Eject, Participant: id, On: true}
 		}
+	case store.ActionExtend:
+		return c.extendKey()
 	case store.ActionEnd:
 		return &Command{Verb: End}
 	case store.ActionRecord:

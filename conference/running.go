@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -16,6 +17,8 @@ type Query struct {
 	Conference  store.ConferenceID  `json:"Conference,omitempty"`
 	Participant store.ParticipantID `json:"Participant,omitempty"` // a current participant
 	Page        store.Page          `json:"Page,omitzero"`         // of conferences, ordered by id
+	// Timetable asks for nothing but the timetables of the conferences of Room.
+	Timetable bool `json:"Timetable,omitempty"`
 	// AdHocOf selects the conferences that were made from live calls, and asks for their Events.
 	AdHocOf *AdHocFilter `json:"AdHocOf,omitempty"`
 	// ChatAfter asks for the chat messages after a cursor.
@@ -43,6 +46,8 @@ type Running struct {
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
 	Events   []store.ConferenceEvent `json:"Events,omitempty"`
 	Speakers []Speaker               `json:"Speakers,omitempty"`
+	// Timetable answers Query.Timetable.
+	Timetable roster.Timetable `json:"Timetable,omitzero"`
 	// Statuses come with Events.
 	Statuses map[store.ParticipantID]Status `json:"Statuses,omitempty"`
 	// Chat answers Query.ChatAfter.
@@ -53,6 +58,9 @@ type Running struct {
 
 // Running answers a query about this node's conferences. A conference that is moving is left for its new focus to report.
 func (h *Host) Running(q Query) []Running {
+	if q.Timetable {
+		return h.timetables(q.Room)
+	}
 	var found []Running
 	for _, c := range h.Conferences() {
 		if told, asked := c.running(q); asked {

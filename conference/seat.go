@@ -38,9 +38,10 @@ type Seat struct {
 	from       *Caller     // in its previous conference at this node, or nil
 	before     *roster.ParticipantState
 	traits     roster.Traits
-	muted      bool // from the start
-	callsPeer  bool // see Admission
-	newcomer   bool // likewise
+	timetable  roster.Timetable // see Admission
+	muted      bool             // from the start
+	callsPeer  bool             // see Admission
+	newcomer   bool             // likewise
 	released   chan Release
 	onChange   atomic.Pointer[func()] // see Notify; may be nil
 
@@ -64,7 +65,7 @@ type Release struct {
 
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.State,
-		traits: a.Traits, muted: a.Muted, fingerprint: a.Fingerprint,
+		traits: a.Traits, muted: a.Muted, timetable: a.Timetable, fingerprint: a.Fingerprint,
 		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: cmp.Or(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
@@ -157,6 +158,9 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		return nil, err
 	}
 	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
+	if err == nil {
+		events = append(events, r.Adopt(now, s.timetable)...)
+	}
 	if err == nil && s.muted {
 		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // allowed for any member
 		events = append(events, muting...)
@@ -184,6 +188,7 @@ func (s *Seat) Expected() roster.ParticipantState {
 	defer s.conference.mu.Unlock()
 	if r := s.conference.roster; r != nil {
 		st := r.Newcomer(s.role)
+		st.Timetable = cmp.Or(st.Timetable, s.timetable)
 		st.Traits, st.InLobby = s.traits, st.InLobby && roster.NeedsAdmission(s.role, s.traits)
 		return st
 	}

@@ -2,11 +2,13 @@ package e2e
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 // Callers who come when their room has no conference hear when the next one begins. Those who are in are warned of
@@ -37,4 +39,34 @@ func TestScheduledRoom(t *testing.T) {
 	w.heard(punctual, true, prompt.ConferenceEnded)
 	joined(t, ctx, n, 0)
 	awaitEvents(t, ctx, n, "started", "joined", "rescheduled", "closing-soon", "ended")
+}
+
+// A moderator opens a room early for a guest, is told the key that extends the conference, and presses it.
+func TestOpenEarlyAndExtend(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 120*time.Second)
+	n, w := startNode(t, ctx), loadWords(t)
+	minute := time.Now().UTC().Truncate(time.Minute)
+	startIn := func(d time.Duration) string { return minute.Add(d).Format(time.RFC3339) }
+	addRoom(t, ctx, n, "Round", "555111", "555222", "--start", startIn(50*time.Minute), "--zone", "UTC", "--length", "1h")
+	host, guest := silent(t, "host"), silent(t, "guest")
+	dialIn(t, ctx, n, host, "555222#")
+	entered(t, ctx, n, 1)
+	dialIn(t, ctx, n, guest, "555111#")
+	entered(t, ctx, n, 2)
+	must(t, guest.SendDigits(ctx, "#*"))
+	w.hears(ctx, guest, prompt.UnknownKey)
+
+	command(t, ctx, n, "rooms", "edit", "Round", "--start", startIn(-56*time.Minute))
+	w.hears(ctx, host, "key-extend")
+	must(t, host.SendDigits(ctx, "#*"))
+	w.hears(ctx, guest, prompt.Extended)
+	w.heard(guest, false, "key-extend")
+	command(t, ctx, n, "conferences", "extend", "Round", "--by", "1h")
+	want := `"closesAt": "` + startIn(79*time.Minute)
+	await(t, ctx, want, func() (string, bool) {
+		shown := command(t, ctx, n, "conferences", "show", "Round", "-o", "json")
+		return shown, strings.Contains(shown, want)
+	})
 }

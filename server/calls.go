@@ -43,6 +43,7 @@ func (n *Node) openConferences(ctx context.Context) (err error) {
 	}
 	if n.cluster != nil {
 		hosting.Voices, hosting.Notify, hosting.Relays = n.audio.Links, n.cluster.Foci().Notify, n.config.Role == "edge"
+		hosting.Timetables = func() bool { return n.cluster.View.LiveSupport(membership.Timetables) }
 		hosting.Surroundings = surroundings{n.cluster.Map}
 	}
 	n.host = conference.NewHost(hosting)
@@ -145,7 +146,7 @@ func (n *Node) registerApplications() {
 	n.control = jambonz.New(core.Node, config)
 	n.callbacks = callback.New(core.Node, core.Dialer, n.storage.Reader, n.storage.Reader)
 
-	core.Register(store.ApplicationConference, conferencing.New(core.Codes, core.Dialer, dialogue.DefaultConfig()))
+	core.Register(store.ApplicationConference, conferencing.New(core.Codes, core.Dialer, core.Focus, dialogue.DefaultConfig()))
 	core.Register(store.ApplicationForward, bridge.New(n.storage.Reader))
 	core.Register(store.ApplicationCallback, n.callbacks)
 	core.Register(store.ApplicationProgram, n.control)

@@ -33,7 +33,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	local := replica.NewReader(n.storage.Store, n.storage.Replica, n.storage.Breaker).Preferring(func() bool { return true })
 	mux.Handle("GET "+provisioning.Prefix, n.deviceFiles(local))
 	mux.Handle(meeting.PrejoinPattern, meeting.Prejoin{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.checked.country,
-		Clock: n.clock, Logger: n.logger.Named("prejoin")})
+		Conferences: n.calls.Focus, Clock: n.clock, Logger: n.logger.Named("prejoin")})
 	meeting.ChatFiles{Files: n.calls.ChatFiles, Connections: n.web.Connections, Logger: n.logger.Named("chat")}.AddTo(ctx, mux)
 	mux.Handle("GET "+softphone.Prefix, softphone.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle(softphone.ManifestPattern, softphone.Manifest{Brands: local})

@@ -37,6 +37,7 @@ const (
 	ActionHelp        Action = "help"
 	ActionLanguage    Action = "language"
 	ActionEjectLast   Action = "eject-last"
+	ActionExtend      Action = "extend"
 	ActionEnd         Action = "end"
 	ActionUnassigned  Action = "" // the key does nothing
 )
@@ -79,6 +80,7 @@ func KeyActions() []KeyAction {
 		{ActionVisit, "#7", moderator, "key-visit", "Visit the next breakout room"},
 		{ActionBroadcast, "#8", moderator, "key-broadcast", "Start or stop speaking to all rooms"},
 		{ActionEjectLast, "*#", moderator, "key-eject-last", "Remove the guest who joined last"},
+		{ActionExtend, "#*", moderator, "key-extend", "Extend a scheduled conference"},
 		{ActionEnd, "##", moderator, "key-end", "End the conference for all"},
 	}
 }

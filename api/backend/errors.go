@@ -48,6 +48,8 @@ var statuses = []struct {
 	{roster.ErrNotIn, http.StatusConflict},
 	{roster.ErrNotInLobby, http.StatusConflict},
 	{roster.ErrNoGroup, http.StatusConflict},
+	{roster.ErrNoEnd, http.StatusConflict},
+	{roster.ErrOverlong, http.StatusUnprocessableEntity},
 	{roster.ErrNoLanguage, http.StatusConflict},
 	{roster.ErrUnsuitable, http.StatusConflict},
 	{roster.ErrForbidden, http.StatusForbidden},

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -45,7 +46,7 @@ func registerConferences(s *rest.Server) {
 		Tag:     "Conferences",
 		Summary: "List a conference's events", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.listEvents)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/conferences/{conference}", ID: "control-conference", Tag: "Conferences",
-		Summary: "Lock a conference, mute all participants, switch the lobby, or restrict screen sharing",
+		Summary: "Lock or extend a conference, mute all participants, switch the lobby, or restrict screen sharing",
 		Access:  auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}, Asks: true}, h.controlConference)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/conferences/{conference}/end", ID: "end-conference", Tag: "Conferences",
 		Summary: "End a conference", Access: auth.Manager, Status: http.StatusNoContent,
@@ -213,6 +214,12 @@ func (h conferenceResource) controlConference(ctx context.Context, in *struct {
 		if err := h.control.checkGuestRestrictions(); err != nil {
 			return nil, err
 		}
+	}
+	if until := in.Body.ExtendUntil; until != nil {
+		if h.control.cluster.Supports(membership.Timetables) != nil { // its error names a node, which is not for customers
+			return nil, conference.ErrOldNode
+		}
+		commands = append(commands, conference.Command{Verb: conference.Extend, Until: until.UTC()})
 	}
 	if len(commands) == 0 {
 		return &rest.Empty{}, nil

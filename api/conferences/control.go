@@ -14,7 +14,6 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -98,9 +97,9 @@ const rescheduleTimeout = 2 * time.Second
 
 // Reschedule applies new schedules to the rooms' running conferences. A conference at an unreachable node keeps its old end.
 func (h Control) Reschedule(ctx context.Context, rooms []store.Room) {
-	schedules := map[store.RoomID]schedule.Schedule{}
+	commands := map[store.RoomID]conference.Command{}
 	for _, r := range rooms {
-		schedules[r.ID] = r.Schedule
+		commands[r.ID] = conference.Command{Verb: conference.Reschedule, Schedule: r.Schedule, On: r.RunOver}
 	}
 	q := conference.Query{Page: store.Page{Limit: math.MaxInt32}}
 	if len(rooms) == 1 {
@@ -109,7 +108,7 @@ func (h Control) Reschedule(ctx context.Context, rooms []store.Room) {
 	var open []store.Conference
 	err := h.store.Draft(ctx, func(ctx context.Context, d store.Draft) error {
 		open = nil
-		for id := range schedules {
+		for id := range commands {
 			list, err := d.ListConferences(ctx, store.Scope{}, id, false, store.Page{})
 			if err != nil {
 				return err
@@ -119,9 +118,10 @@ func (h Control) Reschedule(ctx context.Context, rooms []store.Room) {
 		return nil
 	})
 	for _, c := range h.active.withUnrecorded(ctx, open, q, "") {
-		if changed, found := schedules[c.RoomID]; found {
+		if k, found := commands[c.RoomID]; found {
+			k.Conference = c.ID
 			ctx, cancel := context.WithTimeout(ctx, rescheduleTimeout)
-			err = errors.Join(err, h.Command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: changed}))
+			err = errors.Join(err, h.Command(ctx, c.Focus, k))
 			cancel()
 		}
 	}

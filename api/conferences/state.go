@@ -24,14 +24,14 @@ func stateAt(c store.Conference, rows []store.ConferenceEvent, at time.Time) (v1
 	state.Phase = phase(c, r, len(events), at)
 	state.Locked, state.AllMuted, state.EndsAt = r.Locked(), r.AllMuted(), r.EndAt()
 	state.RecordingID, state.Lobby = string(r.Recording().ID), r.LobbyOn()
-	state.Languages = r.Languages()
+	state.Languages, state.ClosesAt = r.Languages(), r.ClosesAt()
 	state.Bans, state.SharingRestricted = banViews(r), r.SharingRestricted()
 	if b := r.Breakout(); b.Open() && !r.Ended() {
 		state.Breakout = &v1.Breakout{Rooms: int(b.Groups), ClosesAt: b.ClosesAt()}
 	}
 	state.Captions = r.Captions() != nil && !r.Ended()
 	if r.Ended() {
-		state.EndsAt = time.Time{}
+		state.EndsAt, state.ClosesAt = time.Time{}, time.Time{}
 	}
 	for _, m := range r.Members() {
 		state.Participants = append(state.Participants, memberView(r, m))

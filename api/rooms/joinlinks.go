@@ -41,7 +41,9 @@ func (h joinLinkResource) makeJoinLink(ctx context.Context, in *struct {
 	}
 	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
 	link := weblink.Join{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
-	if link.Until, err = rest.LinkExpiry(want.Until, h.now(), linkTime(room.Schedule, h.now())); err != nil {
+	link.Overtime = want.Until.IsZero() && !room.Schedule.IsZero()
+	now := h.now()
+	if link.Until, err = rest.LinkExpiry(want.Until, now, linkTime(room.Schedule, now)); err != nil {
 		return nil, err
 	}
 	path, err := h.linkKeys.Sign(room, link)
@@ -59,7 +61,7 @@ func (h joinLinkResource) makeJoinLink(ctx context.Context, in *struct {
 func linkTime(s schedule.Schedule, now time.Time) time.Duration {
 	end, open := s.Open(now)
 	if next, found := s.Next(now); found && !open {
-		end = next.End
+		end, _ = s.Open(next.Start)
 	}
 	return min(max(end.Sub(now), rest.DefaultLinkLifetime), rest.MaxLinkLifetime)
 }

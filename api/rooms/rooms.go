@@ -122,6 +122,9 @@ func changeRoom(ctx context.Context, d *drafts.Draft, r *store.Room, settings v1
 			return err
 		}
 	}
+	if err := checkExtendKey(d, settings); err != nil {
+		return err
+	}
 	old := *r
 	fields.ApplyRoom(r, settings)
 	if auth.CallerOf(ctx).Role.IsEmployee() {
@@ -221,7 +224,7 @@ func EditRoom(ctx context.Context, d *drafts.Draft, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	before := r.Schedule
+	before, ranOver := r.Schedule, r.RunOver
 	r.Version = cmp.Or(expected, r.Version)
 	fields.Apply(&r.Name, in.Body.Name)
 	if err := moveRoom(ctx, d, &r, in.Body.CodeSpace); err != nil {
@@ -239,7 +242,7 @@ func EditRoom(ctx context.Context, d *drafts.Draft, in *struct {
 	if r, err = d.UpdateRoom(ctx, scope, r); err != nil {
 		return nil, err
 	}
-	if !reflect.DeepEqual(before, r.Schedule) {
+	if !reflect.DeepEqual(before, r.Schedule) || ranOver != r.RunOver {
 		d.Rescheduled = append(d.Rescheduled, r)
 	}
 	return &rest.Reply[v1.Room]{Body: View(d.Now(), auth.CallerOf(ctx))(r)}, nil

@@ -2,14 +2,19 @@ package rooms
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/drafts"
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/refusal"
 	"github.com/conclave-voice/conclave/internal/schedule"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // shownOccurrences is the number of upcoming conferences in a room's view.
@@ -76,5 +81,17 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 			"schedule.start", "past")
 	}
 	*s = read
+	return nil
+}
+
+// checkExtendKey refuses a key with which an older node would take the room for invalid.
+func checkExtendKey(d *drafts.Draft, settings v1.RoomSettings) error {
+	var given store.Room
+	fields.ApplyRoom(&given, v1.RoomSettings{Keys: settings.Keys})
+	for key, action := range given.Keys {
+		if action == store.ActionExtend && d.Cluster.Supports(membership.Timetables) != nil { // its error names a node, which is not for customers
+			return fmt.Errorf("key %s extends a conference: %w", key, conference.ErrOldNode)
+		}
+	}
 	return nil
 }

@@ -35,7 +35,8 @@ type ConferenceState struct {
 	Locked       bool      `json:"locked" doc:"Only moderators may join"`
 	Lobby        bool      `json:"lobby,omitempty" doc:"New guests wait until they are admitted"`
 	AllMuted     bool      `json:"allMuted" doc:"Applies to everyone but moderators, including those who join later"`
-	EndsAt       time.Time `json:"endsAt,omitzero" doc:"When it ends unless a moderator returns"`
+	EndsAt       time.Time `json:"endsAt,omitzero" doc:"When it ends: at closesAt, or earlier unless a moderator returns"`
+	ClosesAt     time.Time `json:"closesAt,omitzero" doc:"The scheduled end, with extensions. Absent if it has none, or may run over"`
 	RecordingID  string    `json:"recordingId,omitempty" doc:"Absent if it is not being recorded"`
 	Breakout     *Breakout `json:"breakout,omitempty" doc:"Absent unless breakout rooms are open"`
 	Languages    []string  `json:"languages,omitempty" nullable:"false" doc:"The language channels"`
@@ -155,6 +156,8 @@ type ConferenceEdit struct {
 	AllMuted *bool `json:"allMuted,omitempty" doc:"Applies to everyone but moderators, including those who join later"`
 
 	SharingRestricted *bool `json:"sharingRestricted,omitempty" doc:"Only moderators may share a screen. Guests' running shares stop"`
+
+	ExtendUntil *time.Time `json:"extendUntil,omitempty" doc:"It lasts at least until then: up to 24 hours after the end in its schedule"`
 }
 
 // ParticipantEdit changes only the fields that are set.

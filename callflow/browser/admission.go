@@ -75,16 +75,16 @@ type Service struct {
 	meetings meetings
 
 	commandRate, chatRate *quota.RateLimiter[store.CallID]
-reactionRate reactionLimiter
+	reactionRate          reactionLimiter
 }
 
 // New returns the service of a node.
 func New(node *call.Node, c Config) *Service {
 	return &Service{
 		node: node, config: c,
-		commandRate: quota.NewRateLimiter[store.CallID](commandInterval, commandBurst),
-		chatRate:    quota.NewRateLimiter[store.CallID](chatInterval, chatBurst),
-reactionRate: newReactionLimiter(),
+		commandRate:  quota.NewRateLimiter[store.CallID](commandInterval, commandBurst),
+		chatRate:     quota.NewRateLimiter[store.CallID](chatInterval, chatBurst),
+		reactionRate: newReactionLimiter(),
 	}
 }
 
@@ -128,7 +128,7 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 			return rejection
 		}
 	default:
-		grant, err = s.config.LinkKeys.Verify(room, token, c.Now())
+		grant, err = s.config.LinkKeys.Admit(room, token, c.Now(), s.config.Focus.RunsLate)
 		if errors.Is(err, weblink.ErrExpired) {
 			return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired. Ask for a new one.")
 		} else if err != nil {

@@ -46,6 +46,8 @@ type request struct {
 	Soft   bool              `json:"soft"` // the participant can undo the mute
 	Status conference.Status `json:"status"`
 
+	Until time.Time `json:"until"` // the end of an extension
+
 	Room       int     `json:"room"`  // the number of a breakout room; 0: the main room
 	Rooms      int     `json:"rooms"` // how many there are to be
 	Distribute bool    `json:"distribute"`
@@ -144,6 +146,8 @@ func (p *page) execute(r request) error {
 		return p.submit(r, conference.Command{Verb: conference.Stay})
 	case placementVerbs[r.Do] != "":
 		return p.place(r)
+	case r.Do == "extend":
+		return p.extend(r)
 	case !known:
 		return errInvalid
 	case member.Of(p.call).Policy().Keys != conference.KeysMenu: // the roster would take it for an application's command

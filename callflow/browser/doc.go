@@ -10,6 +10,7 @@
 //	commands.go, dialout.go   the commands, which are retried across a failover
 //	placement.go              those for breakout rooms and language channels
 //	bans.go                   what a ban recognizes a page by, and the list of bans
+//	timetable.go              the scheduled end, and extending it
 //	chat.go                   chat messages, and who may read them
 //	history.go                restores the chat for latecomers from the pages' copies
 //	signals.go, private.go    messages that are not kept; the delivery of private ones

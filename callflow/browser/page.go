@@ -106,6 +106,7 @@ type self struct {
 	chatting
 	placement
 	captioning
+	scheduledEnd
 	moderation
 
 	SharingRestricted bool `json:"sharingRestricted,omitempty"` // only moderators may share a screen
@@ -135,7 +136,7 @@ type update struct {
 	People   []person              `json:"people,omitempty"` // left out if unchanged
 	Banned   []bannedPerson        `json:"banned,omitempty"` // with People
 	Count    int                   `json:"count"`
-	Now      time.Time             `json:"now,omitzero"` // at first and with self.ClosesAt, because the clock of the browser may be wrong
+	Now      time.Time             `json:"now,omitzero"` // at first and with deadlines, because the browser's clock may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
 	Standby  []string              `json:"standby,omitempty"` // in the first update; see Config.StandbySockets
 	Migrate  bool                  `json:"migrate,omitempty"` // the page is to reconnect at the standby site now
@@ -275,7 +276,7 @@ func (p *page) update(now time.Time) {
 		if sent.self.Call == "" {
 			u.Standby, u.Now = p.service.config.StandbySockets, now.UTC()
 		}
-		if !u.Self.ClosesAt.IsZero() || !u.Self.AnswerBy.IsZero() {
+		if !u.Self.ClosesAt.IsZero() || !u.Self.AnswerBy.IsZero() || !u.Self.EndsAt.IsZero() {
 			u.Now = now.UTC()
 		}
 		u.Chat, u.Signals, u.Results = signer.sign(chat), signals, p.results.peek()
@@ -314,6 +315,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	s.CanRecord = s.Moderator && m.Room().Recording.Mode == store.RecordOnDemand
 	s.Captions, s.CanCaption = st.Captions != nil, s.Moderator && m.Room().Captions == store.CaptionsOnDemand
 	s.Uncaptioned = captions.Refused(c)
+	s.scheduledEnd = scheduledEndOf(m, st)
 	s.AnswerBy = st.AnswerBy
 	s.CanCall = s.Moderator && m.Policy().ConfirmsDialOut
 	s.CanSplit = s.Moderator && m.Policy().Keys == conference.KeysMenu

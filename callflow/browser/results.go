@@ -56,6 +56,8 @@ var errorCodes = []struct {
 	{roster.ErrUnsuitable, "unsuitable"},
 	{roster.ErrHardMuted, "silenced"},
 	{roster.ErrEnded, "ended"},
+	{roster.ErrNoEnd, "no-end"},
+	{roster.ErrOverlong, "overlong"},
 	{roster.ErrNoRecording, "no-recording"},
 	{conference.ErrNoRecorder, "no-recording"},
 	{recording.ErrNoOpus, "no-recording"},

@@ -37,7 +37,7 @@ func conferenceOf(row store.Conference, who store.ParticipantID) Conference {
 // typeOf returns "" for internal events.
 func typeOf(e roster.Event) store.EventType {
 	switch e.Kind {
-	case roster.MixedAt, roster.Restored, roster.RecordingResumed, roster.BanRestored:
+	case roster.MixedAt, roster.Restored, roster.RecordingResumed, roster.BanRestored, roster.TimetableSet, roster.ExtensionOffered:
 		return ""
 	case roster.Unbanned: // its participant has left
 		return store.EventConferenceChanged

@@ -120,6 +120,7 @@ var refusals = []Refusal{
 	{conference.ErrNodeFull, store.CauseLimit, prompt.NodeFull},
 	{conference.ErrGone, store.CauseHangup, prompt.Goodbye},
 	{roster.ErrEnded, store.CauseEnded, prompt.ConferenceEnded},
+	{roster.ErrClosed, store.CauseClosed, prompt.ConferenceEnded},
 	{billing.ErrNotAllowed, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrAdHocOff, store.CauseRefused, prompt.NotAllowed},
 	{billing.ErrBlocked, store.CauseRefused, prompt.NotAllowed},

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"golang.org/x/sync/singleflight"
+
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -48,6 +50,8 @@ type Service struct {
 	node    *call.Node
 	config  Config
 	refused atomic.Uint64
+
+	timetables singleflight.Group // by room
 
 	mu           sync.Mutex
 	reservations map[store.ParticipantID]*reservation

@@ -155,6 +155,11 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	if c.Leg.HungUp() {
 		return "join", errHungUp
 	}
+	// The conference may have ended while the caller said its name, or its phone rang.
+	timetable, open := m.service.config.Focus.Opening(&m.room.Room, m.role)
+	if !open {
+		return "schedule", roster.ErrClosed
+	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
 	if own := conference.PromptsOf(m.room); own != nil { // this node may mix the caller
@@ -162,6 +167,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	}
 	a := r.admission(where)
 	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
+	a.Timetable = timetable
 	a.CallsPeer, a.From, a.Newcomer = m.callsPeer(), m.audio.mixed, m.peer.callee.isLate()
 	if m.Policy().CountsTowardLimit {
 		account, err := m.service.config.Directory.Account(ctx, store.Scope{}, m.room.AccountID)

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/pbx"
@@ -57,6 +58,7 @@ type Config struct {
 	Directory    directory.Directory
 	Registrar    *registrar.Service
 	PBXs         *pbx.Service
+	Focus        *focus.Service
 	Trunks       Trunks
 	Carriers     *trunk.CarrierHealth
 	EarlyMedia   earlymedia.Service

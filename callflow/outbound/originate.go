@@ -18,7 +18,7 @@ import (
 // Invite originates a call. It returns when the call is authorized; the call's trace has the rest. The errors are refusals, or the
 // database's.
 func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error) {
-	if _, open := in.Room.Schedule.Open(d.node.Clock.Now()); !open {
+	if _, open := d.config.Focus.Opening(&in.Room.Room, in.Role); !open {
 		return "", ErrClosed
 	}
 	payer, target, err := d.plan(ctx, &in)

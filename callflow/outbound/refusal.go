@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -17,7 +18,7 @@ import (
 // Refusals of invitations, besides those of the packages dialplan, rights and gate.
 var (
 	ErrNodeBusy = errors.New("this node cannot place the call now")
-	ErrClosed   = errors.New("the room has no conference now; see its schedule")
+	ErrClosed   = roster.ErrClosed
 	ErrSIPCalls = fmt.Errorf("%w: the account has %d calls to SIP users and addresses here, which is the limit", ErrNodeBusy, MaxSIPCalls)
 
 	errNodeFull = fmt.Errorf("%w: it has reached its limit of calls", ErrNodeBusy)

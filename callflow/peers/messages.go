@@ -69,6 +69,7 @@ func Codes() rpc.Codes {
 		"behind":     conference.ErrBehind, "no-recording": roster.ErrNoRecording, "no-recorder": conference.ErrNoRecorder,
 		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrWhisperToSelf, "old-node": conference.ErrOldNode,
 		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
+		"no-end": roster.ErrNoEnd, "overlong": roster.ErrOverlong,
 		"no-group": roster.ErrNoGroup, "no-language": roster.ErrNoLanguage, "unsuitable": roster.ErrUnsuitable,
 		"no-captions": conference.ErrNoCaptions, "no-recognizer": conference.ErrNoRecognizer, "chat-files-full": textlog.ErrFilesFull,
 	}

@@ -61,6 +61,9 @@ const Signals Feature = "private messages and reactions"
 // GuestRestrictions are bans and restricted screen sharing. An older node lets a banned caller in, and forwards every screen.
 const GuestRestrictions Feature = "bans and restricted screen sharing"
 
+// Timetables let a conference run outside its room's schedule. An older focus ends such a conference at once.
+const Timetables Feature = "extended conferences"
+
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
@@ -73,6 +76,7 @@ var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
 	SIPDomains:        14,
+	Timetables:        14,
 	CallRecording:     14,
 	ManagerPhones:     14,
 	HolidayRules:      14,

@@ -14,6 +14,8 @@
 //   - Moderators can restrict screen sharing to themselves (sharing.go).
 //   - When the last moderator of a moderated room leaves, the conference ends after the room's end grace, unless a moderator
 //     rejoins. If the moderator's call was lost, the lost grace applies instead; if that is 0, the conference continues.
+//   - A scheduled conference ends with its occurrence, after a warning, unless a moderator extends it or its room lets it run over
+//     (schedule.go, timetable.go).
 //   - While a moderator is present, there is exactly one owner: the first moderator, and then the one who has been present longest.
 //   - Moderators and speakers are heard, unless they have muted themselves, were muted by a moderator, or are on hold. Only a
 //     moderator can lift a moderator's mute.

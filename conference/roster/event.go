@@ -37,8 +37,12 @@ const (
 	EndScheduled   Kind = "end-scheduled" // the last moderator has left; the conference ends at Until
 	EndCancelled   Kind = "end-cancelled" // a moderator has rejoined
 	ClosingSoon    Kind = "closing-soon"  // the room's schedule ends the conference at Until
-	Rescheduled    Kind = "rescheduled"   // Schedule: the room's new schedule
+	Rescheduled    Kind = "rescheduled"   // Schedule, Timetable: the room was edited
 	Ended          Kind = "ended"         // Cause; always the last
+
+	Extended         Kind = "extended"          // Until, Timetable
+	ExtensionOffered Kind = "extension-offered" // to the moderators, after ClosingSoon
+	TimetableSet     Kind = "timetable-set"     // Timetable: brought by a participant, or that of the next occurrence
 
 	UnmuteRequested Kind = "unmute-requested" // a moderator or an application asks the participant to unmute itself
 	UnmuteDeclined  Kind = "unmute-declined"  // the participant stays muted
@@ -91,6 +95,7 @@ type Event struct {
 	Until            time.Time          `json:"until,omitzero"`
 	Settings         *Settings          `json:"settings,omitempty"`
 	Schedule         *schedule.Schedule `json:"schedule,omitempty"`
+	Timetable        *Timetable         `json:"timetable,omitempty"`
 	State            *ParticipantState  `json:"standing,omitempty"`
 	Recording        *Recording         `json:"recording,omitempty"`
 	Captions         *Captions          `json:"captions,omitempty"`

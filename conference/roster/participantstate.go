@@ -34,7 +34,8 @@ type ParticipantState struct {
 	Recording Recording `json:"recording,omitzero"`
 	Captions  *Captions `json:"captions,omitempty"`
 	// Schedule is the room's schedule, if it has changed since the conference started.
-	Schedule *schedule.Schedule `json:"schedule,omitempty"`
+	Schedule  *schedule.Schedule `json:"schedule,omitempty"`
+	Timetable Timetable          `json:"timetable,omitzero"`
 	// Leaving is set if the conference is moving to another node, and this node is about to release its callers.
 	Leaving bool `json:"leaving,omitempty"`
 	// Homeward is set if the conference is merging into its room's main conference.
@@ -86,7 +87,8 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	st.AnswerBy = r.AnswerBy(id)
-	if r.rescheduled {
+	st.Timetable = r.Timetable()
+	if r.time.rescheduled {
 		st.Schedule = new(r.settings.Schedule)
 	}
 	return st, true
@@ -95,7 +97,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 // Newcomer returns the initial state of a participant who joins in this role.
 func (r *Roster) Newcomer(role store.Role) ParticipantState {
 	return ParticipantState{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
-		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby, Bans: r.bans, Sharing: r.sharing,
+		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby, Bans: r.bans, Sharing: r.sharing, Timetable: r.Timetable(),
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Captions: r.Captions()}
 }
 
@@ -156,9 +158,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		s.emit(Event{Kind: Restored, State: &ParticipantState{Locked: st.Locked || r.locked, AllMuted: st.AllMuted || r.allMuted,
 			Open: st.Open || r.open, EndsAt: st.EndsAt}})
 	}
-	if st.Schedule != nil && !r.rescheduled {
-		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule})
-	}
+	s.restoreTime(st)
 	if kept != nil { // the cut was so short that its seat is still here, as it was before
 		s.restorePlacement(kept, st)
 		for _, e := range kept.Lacks(st) {

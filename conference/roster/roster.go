@@ -56,6 +56,7 @@ type Settings struct {
 	Music           bool              `json:"music,omitempty"`
 	Record          store.RecordMode  `json:"record,omitempty"`
 	Schedule        schedule.Schedule `json:"schedule,omitzero"`
+	RunOver         bool              `json:"runOver,omitempty"`
 	Pair            bool              `json:"pair,omitempty"`      // a two-party bridge
 	Made            bool              `json:"made,omitempty"`      // created by a customer application
 	OnTheSpot       bool              `json:"onTheSpot,omitempty"` // ad hoc, from live calls: it ends when one caller is left
@@ -66,39 +67,37 @@ type Settings struct {
 func SettingsOf(r Spec) Settings {
 	return Settings{Moderated: r.Moderated, Lobby: r.Lobby, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
 		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.TwoParty, Made: r.AppControlled,
-		OnTheSpot: r.Opener != "", Languages: r.Interpretation}
+		OnTheSpot: r.Opener != "", Languages: r.Interpretation, RunOver: r.RunOver}
 }
 
 // Roster is the state of one conference. Create one with Start or Replay.
 type Roster struct {
-	settings    Settings
-	members     []*Member // by arrival
-	byID        map[store.ParticipantID]*Member
-	programs    int // among the members
-	inLobby     int // likewise
-	lobby       Lobby
-	bans        *BanList
-	sharing     Sharing
-	locked      bool
-	allMuted    bool
-	open        bool      // not moderated, or a moderator has been in
-	endAt       time.Time // zero: no end is scheduled
-	endCause    store.ReleaseCause
-	closesAt    time.Time // by the schedule; zero: never
-	warned      bool      // of that
-	rescheduled bool      // the schedule has changed since the start
-	parted      time.Time // when the first participant rejoined from a lost conference, before any moderator
-	alone       time.Time // since when a connected party has been alone, or zero
-	peerLost    bool      // the other one was lost, and may rejoin
-	leftBehind  bool      // the transferor of its only party has gone
-	transfer    transfer  // of a bridge
-	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
-	ended       bool
-	continued   bool              // a participant has rejoined from another conference
-	recording   Recording         // zero: not recording
-	recorded    store.RecordingID // the last one that has ended here
-	captions    captionState
-	question    stayQuestion
+	settings   Settings
+	members    []*Member // by arrival
+	byID       map[store.ParticipantID]*Member
+	programs   int // among the members
+	inLobby    int // likewise
+	lobby      Lobby
+	bans       *BanList
+	sharing    Sharing
+	locked     bool
+	allMuted   bool
+	open       bool      // not moderated, or a moderator has been in
+	endAt      time.Time // zero: no end is scheduled
+	endCause   store.ReleaseCause
+	time       timekeeping
+	parted     time.Time // when the first participant rejoined from a lost conference, before any moderator
+	alone      time.Time // since when a connected party has been alone, or zero
+	peerLost   bool      // the other one was lost, and may rejoin
+	leftBehind bool      // the transferor of its only party has gone
+	transfer   transfer  // of a bridge
+	deserted   bool      // the last caller to leave an ad-hoc conference has hung up
+	ended      bool
+	continued  bool              // a participant has rejoined from another conference
+	recording  Recording         // zero: not recording
+	recorded   store.RecordingID // the last one that has ended here
+	captions   captionState
+	question   stayQuestion
 
 	breakout       Breakout
 	breakoutWarned bool // of the end of its timer
@@ -166,8 +165,8 @@ func (r *Roster) Ended() bool    { return r.ended }
 
 // EndAt returns when the conference will end if nothing changes, or zero if no end is scheduled.
 func (r *Roster) EndAt() time.Time {
-	if r.endAt.IsZero() || !r.closesAt.IsZero() && r.closesAt.Before(r.endAt) {
-		return r.closesAt
+	if closes := r.ClosesAt(); r.endAt.IsZero() || !closes.IsZero() && closes.Before(r.endAt) {
+		return closes
 	}
 	return r.endAt
 }
@@ -192,7 +191,7 @@ func (r *Roster) apply(e Event) {
 			r.settings = *e.Settings
 		}
 		r.open, r.lobby.On = !r.settings.Moderated, r.settings.Lobby
-		r.closesAt = closing(r.settings.Schedule, e.At)
+		r.applyTime(e)
 	case Joined:
 		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role, InLobby: e.InLobby,
 			Owner: e.Owner, MutedByModerator: e.MutedByModerator, Traits: e.Traits, JoinedAt: e.At})
@@ -270,12 +269,8 @@ func (r *Roster) apply(e Event) {
 		r.endAt, r.endCause = e.Until, e.Cause
 	case EndCancelled:
 		r.endAt = time.Time{}
-	case ClosingSoon:
-		r.warned = true
-	case Rescheduled:
-		if e.Schedule != nil {
-			r.settings.Schedule, r.closesAt, r.warned, r.rescheduled = *e.Schedule, closing(*e.Schedule, e.At), false, true
-		}
+	case ClosingSoon, ExtensionOffered, Extended, Rescheduled, TimetableSet:
+		r.applyTime(e)
 	case Ended:
 		r.ended = true
 	case RecordingStarted, RecordingResumed:

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -43,11 +44,11 @@ func TestRescheduled(t *testing.T) {
 	r, _ := Start(t0, Settings{Schedule: ofLength(time.Hour)})
 	join(t, r, t0, ann, store.RoleModerator)
 	tick(r, 0, 3400)
-	if events, err := r.Reschedule(at(3400), ofLength(2*time.Hour), By{API: "desk"}); err != nil || len(events) != 1 {
+	if events, err := r.Reschedule(at(3400), ofLength(2*time.Hour), false, desk); err != nil || len(events) != 1 {
 		t.Fatalf("%v, %v", events, err)
 	}
 	later := schedule.Schedule{Start: "2027-01-01T10:00", Length: time.Hour}
-	if events, _ := r.Reschedule(at(3401), later, By{API: "desk"}); len(events) > 0 {
+	if events, _ := r.Reschedule(at(3401), later, false, desk); len(events) > 0 {
 		t.Errorf("%v", events)
 	}
 	had, _ := r.StateOf(ann)
@@ -62,8 +63,124 @@ func TestRescheduled(t *testing.T) {
 	}
 	free, _ := Start(t0, Settings{Schedule: ofLength(time.Hour)})
 	join(t, free, t0, ann, store.RoleSpeaker)
-	free.Reschedule(t0, schedule.Schedule{}, By{API: "desk"})
+	free.Reschedule(t0, schedule.Schedule{}, false, desk)
 	if seen := tick(free, 0, 4000); len(seen) > 0 || !free.EndAt().IsZero() {
 		t.Errorf("without a schedule: %v", seen)
+	}
+}
+
+// failOver returns the conference that a member of r opens at another focus, which ticks before the member is in.
+func failOver(t *testing.T, r *Roster, s Settings, second int) *Roster {
+	t.Helper()
+	had, _ := Replay(r.Summary(at(second))).StateOf(ann) // as its ingress knows it
+	next, _ := Start(at(second), s)
+	next.Tick(at(second))
+	if _, err := next.Return(at(second), ann, "ann", had); err != nil {
+		t.Fatal(err)
+	}
+	return next
+}
+
+func moderatedSince(t *testing.T, second int, s Settings) *Roster {
+	t.Helper()
+	r, _ := Start(at(second), s)
+	join(t, r, at(second), ann, store.RoleModerator)
+	return r
+}
+
+func TestExtend(t *testing.T) {
+	s := Settings{Schedule: ofLength(time.Hour)}
+	r := moderatedSince(t, 0, s)
+	join(t, r, t0, "guest", store.RoleSpeaker)
+	if seen := tick(r, 0, 3400); seen[ExtensionOffered] != 3304 {
+		t.Errorf("%v", seen)
+	}
+	for _, c := range []struct {
+		by            By
+		until, events int
+		err           error
+	}{
+		{By{Participant: "guest"}, 4500, 0, ErrForbidden},
+		{By{Participant: ann}, 4500, 1, nil},
+		{desk, 4500, 0, nil},
+		{desk, 3500, 0, nil},
+		{desk, 25*3600 + 1, 0, ErrOverlong},
+	} {
+		if events, err := r.Extend(at(3400), at(c.until), c.by); len(events) != c.events || !errors.Is(err, c.err) {
+			t.Errorf("%+v: %v, %v", c, events, err)
+		}
+	}
+	moved := failOver(t, r, s, 3700)
+	r.Reschedule(at(3700), ofLength(65*time.Minute), false, desk)
+	for i, r := range []*Roster{r, moved, failOver(t, r, s, 4000)} {
+		if seen := tick(r, 4000, 5000); seen[ClosingSoon] != 4200 || seen[Ended] != 4500 {
+			t.Errorf("%d: %v", i, seen)
+		}
+	}
+	if _, err := moderatedSince(t, 0, Settings{}).Extend(t0, at(60), desk); !errors.Is(err, ErrNoEnd) {
+		t.Errorf("without a schedule: %v", err)
+	}
+}
+
+func TestMergeKeepsTheLaterEnd(t *testing.T) {
+	s := Settings{Schedule: ofLength(time.Hour)}
+	for _, ends := range [][2]int{{4000, 5000}, {5000, 4000}} {
+		main, local := moderatedSince(t, 0, s), moderatedSince(t, 0, s)
+		main.Extend(t0, at(ends[0]), desk)
+		local.Extend(t0, at(ends[1]), desk)
+		had, _ := local.StateOf(ann)
+		had.Bridged = true
+		if _, err := main.Return(at(3700), ann, "ann", had); err != nil || !main.ClosesAt().Equal(at(5000)) {
+			t.Errorf("%v: ends at %v, %v", ends, main.ClosesAt(), err)
+		}
+	}
+}
+
+func TestExtensionIntoTheNextOccurrence(t *testing.T) {
+	s := Settings{Schedule: ofLength(23 * time.Hour)}
+	s.Schedule.Repeat = "FREQ=DAILY"
+	r := moderatedSince(t, 0, s)
+	r.Extend(t0, at(24*3600), desk)
+	if seen := tick(r, 24*3600-400, 24*3600+1); len(seen) != 1 || !r.ClosesAt().Equal(at(47*3600)) {
+		t.Errorf("%v, ends at %v", seen, r.ClosesAt())
+	}
+}
+
+func TestRunOver(t *testing.T) {
+	s := Settings{Schedule: ofLength(time.Hour), RunOver: true, Moderated: true}
+	r := moderatedSince(t, 0, s)
+	for _, r := range []*Roster{r, failOver(t, r, s, 3700)} {
+		if seen := tick(r, 3700, 5000); len(seen) > 0 {
+			t.Errorf("%v", seen)
+		}
+	}
+	r.Reschedule(at(5000), s.Schedule, false, desk)
+	if seen := tick(failOver(t, r, s, 5001), 5001, 6000); seen[Ended] != 5300 {
+		t.Errorf("after the room has stopped running over: %v", seen)
+	}
+	waiting, _ := Start(t0, s)
+	join(t, waiting, t0, ann, store.RoleSpeaker)
+	if seen := tick(waiting, 0, 4000); seen[Ended] != 3600 {
+		t.Errorf("without a moderator: %v", seen)
+	}
+	if seen := tick(moderatedSince(t, 3700, s), 3700, 4000); seen[Ended] != 3710 {
+		t.Errorf("started after the end: %v", seen)
+	}
+}
+
+func TestOpenedEarly(t *testing.T) {
+	s := Settings{Schedule: ofLength(time.Hour)}
+	if _, open := EarlyTimetable(s.Schedule, false, at(-3601)); open {
+		t.Error("it opens more than an hour early")
+	}
+	early, _ := EarlyTimetable(s.Schedule, false, at(-3600))
+	r := moderatedSince(t, -3600, s)
+	r.Adopt(at(-3600), early)
+	moved := failOver(t, r, s, -3000)
+	r.Reschedule(at(-3000), ofLength(30*time.Minute), false, desk)
+	for r, want := range map[*Roster]int{moved: 3600, r: 1800} {
+		if seen := tick(r, -3000, 4000); seen[Ended] != want {
+			t.Errorf("%v, want the end at %d", seen, want)
+		}
 	}
 }

@@ -14,6 +14,7 @@ func (r *Roster) Summary(now time.Time) []Event {
 		{Kind: Started, At: now, Settings: &settings},
 		{Kind: Restored, At: now, State: &ParticipantState{Locked: r.locked, AllMuted: r.allMuted, Open: r.open}},
 	}
+	events = append(events, r.timeSummary(now)...)
 	if r.lobby != (Lobby{On: settings.Lobby}) {
 		events = append(events, Event{Kind: pick(r.lobby.On, LobbyEnabled, LobbyDisabled), At: now, LobbyVersion: r.lobby.Version})
 	}

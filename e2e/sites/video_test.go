@@ -18,6 +18,11 @@ import (
 // meet has a browser at a site join by the first of some nodes that runs, and turn its camera on.
 func (w *world) meet(name string, camera browser.Colour, height int, site string, nodes ...string) *browser.Browser {
 	w.Helper()
+	return w.meetAs("guest", name, camera, height, site, nodes...)
+}
+
+func (w *world) meetAs(role, name string, camera browser.Colour, height int, site string, nodes ...string) *browser.Browser {
+	w.Helper()
 	there, err := w.Callers(site)
 	w.must(err)
 	var urls []string
@@ -28,7 +33,7 @@ func (w *world) meet(name string, camera browser.Colour, height int, site string
 	b := browser.SpeakingIn(w.T, there, tone.Caller(w.callers))
 	w.callers++
 	w.stays++
-	link := strings.TrimSpace(w.do(nodes[0], "rooms", "link", "Room "+code, "--name", name))
+	link := strings.TrimSpace(w.do(nodes[0], "rooms", "link", "Room "+code, "--name", name, "--role", role))
 	b.Open(strings.Replace(link, urls[0], "http://"+door, 1))
 	b.Listen()
 	b.Film(camera, height)

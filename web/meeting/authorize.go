@@ -39,6 +39,7 @@ const (
 
 type grant struct {
 	room store.Room
+	role store.Role
 	// temporaryGuest is set for a guest whose link expires, and who must not learn a way in that outlasts it.
 	temporaryGuest bool
 }
@@ -70,13 +71,13 @@ func (h Prejoin) authorize(r *http.Request, given credentials) (grant, error) {
 	case weblink.IsCode(given.Link):
 		return h.checkCode(ctx, source.Addr(), id, room, given.Link, errLinkInvalid)
 	}
-	link, err := h.LinkKeys.Verify(room, given.Link, h.Clock.Now())
+	link, err := h.LinkKeys.Admit(room, given.Link, h.Clock.Now(), h.Conferences.RunsLate)
 	if errors.Is(err, weblink.ErrExpired) {
 		return grant{}, errLinkExpired
 	} else if err != nil {
 		return grant{}, errLinkInvalid
 	}
-	return grant{room: room, temporaryGuest: !link.Host}, nil
+	return grant{room: room, role: link.Role(room), temporaryGuest: !link.Host}, nil
 }
 
 // checkCode counts only wrong codes. Right ones would make up for them, and here they cost a guesser nothing.
@@ -92,7 +93,7 @@ func (h Prejoin) checkCode(ctx context.Context, from netip.Addr, id string, room
 		return want != "" && subtle.ConstantTimeCompare([]byte(code), []byte(want)) == 1
 	}
 	if (is(room.GuestCode) || is(room.HostCode)) && !h.Guard.Locked(guesser) {
-		return grant{room: room}, nil
+		return grant{room: room, role: weblink.Join{Host: is(room.HostCode)}.Role(room)}, nil
 	}
 	h.Guard.JudgeCode(guesser, id, code, false).Log(h.Logger, "access codes", "codeSpace", room.CodeSpace, "source", from)
 	return grant{}, ifWrong

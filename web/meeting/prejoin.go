@@ -13,6 +13,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/invitation"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
@@ -30,17 +31,24 @@ type Catalogue interface {
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 }
 
+// Conferences knows which rooms are open outside their schedules. See focus.Service.
+type Conferences interface {
+	Opening(room *store.Room, role store.Role) (_ roster.Timetable, open bool)
+	RunsLate(room store.RoomID, by time.Time) bool
+}
+
 // Prejoin tells the meeting page about a room before it calls: name, start time and dial-in numbers.
 //
 // A request needs what a call needs: a call rule that admits browsers, and a valid link or access code. Wrong codes count towards the
 // same lockout as those in an INVITE.
 type Prejoin struct {
-	Catalogue Catalogue
-	Guard     *screening.Guard
-	LinkKeys  weblink.Keys
-	Country   telephone.Country
-	Clock     clockwork.Clock
-	Logger    hclog.Logger
+	Catalogue   Catalogue
+	Conferences Conferences
+	Guard       *screening.Guard
+	LinkKeys    weblink.Keys
+	Country     telephone.Country
+	Clock       clockwork.Clock
+	Logger      hclog.Logger
 }
 
 // details is the response. It never has the moderators' code.
@@ -87,7 +95,7 @@ func (h Prejoin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h Prejoin) describe(ctx context.Context, g grant) (details, error) {
 	room, now := g.room, h.Clock.Now()
 	d := details{Name: room.Name, Video: room.Video, Numbers: []number{}}
-	_, d.Open = room.Schedule.Open(now)
+	_, d.Open = h.Conferences.Opening(&room, g.role)
 	if !d.Open {
 		if next, found := room.Schedule.Next(now); found {
 			d.Start, d.OpensIn = next.Start.UTC(), (next.Start.Sub(now) - room.Schedule.Early).Seconds()

@@ -15,6 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
@@ -29,6 +30,8 @@ type fixture struct {
 	rules   []store.CallRule
 	clock   *clockwork.FakeClock
 	handler Prejoin
+	late    bool // a conference runs past its end
+	asked   store.Role
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -41,10 +44,18 @@ func newFixture(t *testing.T) *fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.handler = Prejoin{Catalogue: f, Guard: guard, Clock: f.clock, Logger: hclog.NewNullLogger(),
+	f.handler = Prejoin{Catalogue: f, Conferences: f, Guard: guard, Clock: f.clock, Logger: hclog.NewNullLogger(),
 		LinkKeys: func() [][]byte { return [][]byte{[]byte("key")} }}
 	return f
 }
+
+func (f *fixture) Opening(room *store.Room, role store.Role) (roster.Timetable, bool) {
+	f.asked = role
+	_, open := room.Schedule.Open(f.clock.Now())
+	return roster.Timetable{}, open || f.late
+}
+
+func (f *fixture) RunsLate(store.RoomID, time.Time) bool { return f.late }
 
 func (f *fixture) ListCallRules(context.Context) ([]store.CallRule, error) { return f.rules, nil }
 
@@ -141,4 +152,30 @@ func TestSchedule(t *testing.T) {
 		f.expect(f.room.ID, credentials{Code: guestCode}, want)
 		f.clock.Advance(50 * time.Minute)
 	}
+}
+
+func TestOnlyModeratorsAskToOpenEarly(t *testing.T) {
+	f := newFixture(t)
+	for given, want := range map[credentials]bool{
+		{Code: guestCode}: false, {Code: hostCode}: true, f.link(false, time.Hour): false, f.link(true, time.Hour): true,
+	} {
+		if f.expect(f.room.ID, given, "Weekly"); (f.asked == store.RoleModerator) != want {
+			t.Errorf("%+v has the role %q", given, f.asked)
+		}
+	}
+}
+
+func TestLinkInOvertime(t *testing.T) {
+	f := newFixture(t)
+	path, err := f.handler.LinkKeys.Sign(f.room, weblink.Join{Until: f.clock.Now().Add(-time.Minute), Overtime: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, token, _ := strings.Cut(path, "#")
+	f.expect(f.room.ID, credentials{Link: token}, "link-expired")
+	f.late = true
+	f.expect(f.room.ID, credentials{Link: token}, `"open":true`)
+	f.expect(f.room.ID, f.link(false, -time.Minute), "link-expired")
+	f.room.GuestCode = "135790"
+	f.expect(f.room.ID, credentials{Link: token}, "link-invalid")
 }

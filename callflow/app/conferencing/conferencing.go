@@ -5,6 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -16,12 +17,13 @@ import (
 type Application struct {
 	codes  accesscode.Checker
 	dialer *outbound.Dialer
+	focus  *focus.Service
 	menu   dialogue.Config
 }
 
 // New returns the application.
-func New(codes accesscode.Checker, dialer *outbound.Dialer, menu dialogue.Config) *Application {
-	return &Application{codes: codes, dialer: dialer, menu: menu}
+func New(codes accesscode.Checker, dialer *outbound.Dialer, focus *focus.Service, menu dialogue.Config) *Application {
+	return &Application{codes: codes, dialer: dialer, focus: focus, menu: menu}
 }
 
 // Accept takes every call.

@@ -170,17 +170,17 @@ func (d *dialIn) joinRoomOfNumber() {
 	}
 }
 
-// open sets the caller's room, and reports whether its schedule lets callers in. Otherwise it announces the next conference and
+// open sets the caller's room, and reports whether it is open to the caller. Otherwise it announces the next conference and
 // releases the call.
 func (d *dialIn) open(room *store.Room, role store.Role) bool {
 	c := d.call
 	c.Row.CustomerID = room.CustomerID
 	d.member.SetRoom(&conference.Spec{Room: *room}, role)
 	c.Audio.Fetch(room.CustomerID)
-	now := c.Now()
-	if _, open := room.Schedule.Open(now); open {
+	if _, open := d.app.focus.Opening(room, role); open {
 		return true
 	}
+	now := c.Now()
 	next, more := room.Schedule.Next(now)
 	if !more {
 		c.Step("schedule", call.Refused, "all conferences are over")

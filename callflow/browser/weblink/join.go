@@ -25,6 +25,8 @@ type Join struct {
 	Host  bool   // else it is a guest's
 	Name  string // empty: the page asks for one
 	Until time.Time
+	// Overtime keeps the link valid after Until, while a conference runs that was scheduled to end by then.
+	Overtime bool
 }
 
 // Role returns the holder's role in a room.
@@ -40,8 +42,9 @@ type Keys func() [][]byte
 
 type joinClaims struct {
 	jwt.RegisteredClaims
-	Host bool   `json:"host,omitempty"`
-	Name string `json:"name,omitempty"`
+	Host     bool   `json:"host,omitempty"`
+	Name     string `json:"name,omitempty"`
+	Overtime bool   `json:"overtime,omitempty"`
 }
 
 // WatchPath is the page that a link to a recording opens.
@@ -58,7 +61,7 @@ func IsCode(token string) bool { return token != "" && strings.Trim(token, "0123
 
 // Sign makes the path of a link. The token is behind the number sign, so that no proxy logs it.
 func (k Keys) Sign(room store.Room, l Join) (string, error) {
-	c := joinClaims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until)}, l.Host, l.Name}
+	c := joinClaims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until)}, l.Host, l.Name, l.Overtime}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(joinKey(k()[0], room, l.Host))
 	if err != nil {
 		return "", fmt.Errorf("sign a link: %w", err)
@@ -66,14 +69,23 @@ func (k Keys) Sign(room store.Room, l Join) (string, error) {
 	return JoinPath(room.ID) + "#" + token, nil
 }
 
-// Verify reads the token of a link to a room.
+// Verify reads the token of a link to a room. With ErrExpired it returns the content too, whose signature is valid.
 func (k Keys) Verify(room store.Room, token string, now time.Time) (Join, error) {
 	var c joinClaims
 	err := k.Parse(token, &c, now, func(secret []byte) []byte { return joinKey(secret, room, c.Host) })
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrExpired) {
 		return Join{}, err
 	}
-	return Join{c.Host, c.Name, c.ExpiresAt.UTC()}, nil
+	return Join{c.Host, c.Name, c.ExpiresAt.UTC(), c.Overtime}, err
+}
+
+// Admit is Verify that honours Join.Overtime. runsLate is focus.Service.RunsLate.
+func (k Keys) Admit(room store.Room, token string, now time.Time, runsLate func(store.RoomID, time.Time) bool) (Join, error) {
+	link, err := k.Verify(room, token, now)
+	if errors.Is(err, ErrExpired) && link.Overtime && runsLate(room.ID, link.Until) {
+		return link, nil
+	}
+	return link, err
 }
 
 // Parse reads a token into c, and then checks it with the key derived from each secret. It fails with ErrExpired or ErrInvalid.

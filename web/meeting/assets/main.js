@@ -34,6 +34,7 @@ import { settingsView } from './views/settings.js';
 import { shortcutsView } from './views/shortcuts.js';
 import { stageView } from './views/stage.js';
 import { statusView } from './views/status.js';
+import { timetableView } from './views/timetable.js';
 import { keepAwake } from './wakelock.js';
 
 /**
@@ -53,7 +54,7 @@ const page = { room, devices, meeting, toolbar, panels, privateChat, redraw };
 const views = [
   prejoinView, statusView, controlsView, mutedHintView, reactionsView,
   peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
-  handsView, bansView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
+  handsView, bansView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView, timetableView,
   aloneView,
   composerView, saveChatView,
 ].map(view => view(page));

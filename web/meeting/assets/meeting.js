@@ -12,6 +12,7 @@ import { Video } from './video.js';
  * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby' | 'sharingRestricted'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
+ *   & {endsAt?: string, noticeSeconds?: number, runsOver?: boolean}
  *   & Chatting & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string, turn?: number} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
@@ -50,6 +51,8 @@ export class Meeting {
   answerBy = 0;
   /** When the breakout rooms close, by performance.now(); 0 without a timer. */
   closesAt = 0;
+  /** The node's clock minus performance.now(). */
+  #clockOffset = 0;
   /** @type {string[]} */
   speaking = [];
   connected = false;
@@ -87,6 +90,9 @@ export class Meeting {
     this.#devices = devices;
     devices.addEventListener('change', () => this.#sendTracks());
   }
+
+  /** The node's time in ms, because the browser's clock may be wrong. It is known in a conference that has an end. */
+  get now() { return performance.now() + this.#clockOffset; }
 
   get calling() { return Boolean(this.#line); }
 
@@ -210,7 +216,7 @@ export class Meeting {
   /**
    * @param {string} verb
    * @param {{id?: string, on?: boolean, number?: string, text?: string, language?: string, room?: number, rooms?: number,
-   *   minutes?: number, distribute?: boolean, soft?: boolean, handsOver?: boolean, key?: string}} [parameters]
+   *   minutes?: number, distribute?: boolean, soft?: boolean, handsOver?: boolean, key?: string, until?: string}} [parameters]
    */
   command(verb, parameters) { this.#send({ do: verb, ...parameters }); }
 
@@ -304,6 +310,7 @@ export class Meeting {
     if (self.answerBy && now) this.answerBy = performance.now() + Date.parse(self.answerBy) - Date.parse(now);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move
     Object.assign(this, { count, speaking });
+    if (now) this.#clockOffset = Date.parse(now) - performance.now();
     if (this.seated) this.closesAt = self.closesAt && now ? performance.now() + Date.parse(self.closesAt) - Date.parse(now) : 0;
     if (people || !count) { // an unchanged roster is left out, and so is an empty one
       this.everybody = people?.filter(p => !p.inLobby) ?? [];
@@ -328,6 +335,7 @@ export class Meeting {
   #end(ending) {
     if (ending.cause === 'ejected' && this.self.inLobby) ending.cause = 'not-admitted';
     if (ending.cause === 'ejected' && !this.self.id && !this.resuming) ending.cause = 'banned';
+    if (ending.cause === 'closed' && this.self.id) ending.cause = 'time-up';
     if (this.resuming && ending.cause === 'lost') ending.cause = 'seat-expired';
     this.resuming = false;
     this.video?.close();

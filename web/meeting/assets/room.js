@@ -15,6 +15,8 @@ import { preference, remember } from './preferences.js';
 
 const timeout = 8000; // ms
 const maxRefreshInterval = 300; // s; the schedule may change while somebody waits
+const moderatorLead = 3600; // s before the start, from which a moderator may open the room
+const earlyRefreshInterval = 15; // s, during that time
 
 /**
  * browserID returns the id by which a ban recognizes this browser. Each room has its own, so that it cannot track the user.
@@ -55,7 +57,8 @@ export class Room extends EventTarget {
       this.#loading = undefined;
       clearTimeout(this.#refresh);
       const wait = this.details?.opensIn;
-      if (wait) this.#refresh = setTimeout(() => this.load(), 1000 * (Math.min(wait, maxRefreshInterval) + Math.random()));
+      const interval = wait && wait < moderatorLead + maxRefreshInterval ? earlyRefreshInterval : maxRefreshInterval;
+      if (wait) this.#refresh = setTimeout(() => this.load(), 1000 * (Math.min(wait, interval) + Math.random()));
       this.dispatchEvent(new Event('change'));
     });
   }

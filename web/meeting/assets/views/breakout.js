@@ -4,6 +4,7 @@ import { create, element, field, keyedList, onSubmit, setOptions, setText } from
 import { t } from '../i18n.js';
 import { displayName } from './people.js';
 import { toast } from './status.js';
+import { countdown } from './timetable.js';
 
 /** @typedef {import('../meeting.js').Meeting} Meeting */
 
@@ -64,8 +65,7 @@ export function breakoutView(page) {
 
 /** @param {Meeting} meeting */
 function drawTimer({ closesAt }) {
-  const seconds = Math.max(0, Math.round((closesAt - performance.now()) / 1000));
-  setText(element('breakout-timer'), closesAt ? ` · ${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}` : '');
+  setText(element('breakout-timer'), closesAt ? ` · ${countdown(closesAt - performance.now())}` : '');
 }
 
 /** @param {import('../main.js').Page} page */

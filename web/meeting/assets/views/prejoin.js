@@ -33,13 +33,14 @@ export function prejoinView({ room, devices, meeting, redraw }) {
   }
 
   function problem() {
-    if (preparing || meeting.calling) return '';
+    if (preparing || meeting.calling || ending?.cause === 'time-up') return '';
     if (devices.problem) return t(devices.problem);
     return lookUp(`refusal.${room.refusal ?? ending?.refusal}`) ?? ending?.words ?? lookUp(`ending.${ending?.cause}`) ?? '';
   }
 
   function status() {
     if (preparing || meeting.calling || meeting.resuming) return t(devices.microphone.opening ? 'prejoin.permission' : 'status.joining');
+    if (ending?.cause === 'time-up') return t('end.reached');
     return ending && !problem() ? t(ending.left ? 'prejoin.left' : 'prejoin.ended') : '';
   }
 
@@ -53,6 +54,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
   });
   meeting.on('end', how => {
     ending = how;
+    if (how.cause === 'time-up' || how.cause === 'closed') room.load(); // for the next start
     redraw(); // the form is hidden while a call resumes
     element('join').focus();
   });

@@ -27,13 +27,15 @@ export async function load() {
   return { rooms, running: running.items };
 }
 
-/** @param {{rooms: Room[], running: object[]}} data */
+/** @param {{rooms: Room[], running: {roomId: string}[]}} data */
 export function draw({ rooms, running }) {
   const start = (/** @type {Room} */ room) => Date.parse(room.schedule?.next[0]?.start ?? '');
+  const overdue = rooms.filter(room => room.schedule && !start(room) && running.some(c => c.roomId === room.id));
   return [
     head(t('Meetings'), button(t('Start a meeting'), () => join(personalRoom), { class: 'main' }), button(t('Schedule|verb'), schedule),
       softphoneLink()),
     running.length > 0 && h('section', { key: 'now' }, h('h2', null, t('On now')), h('div', { class: 'cards' }, running.map(live))),
+    overdue.length > 0 && roomList(t('Running over'), overdue, ''),
     roomList(t('Upcoming'), rooms.filter(start).sort((a, b) => start(a) - start(b)), t('You have not scheduled a meeting.')),
     roomList(t('Open at any time'), rooms.filter(room => !room.schedule),
       t('Start a meeting to get a room of your own, whose link stays valid.')),
@@ -46,7 +48,7 @@ const roomList = (title, rooms, ifEmpty) =>
 
 /** @param {Room} room */
 const row = room => h('li', { key: room.id },
-  h('span', null, link(path('rooms', room.id), room.name), room.schedule && h('small', null, between(room.schedule.next[0]))),
+  h('span', null, link(path('rooms', room.id), room.name), room.schedule?.next[0] && h('small', null, between(room.schedule.next[0]))),
   h('span', { class: 'actions' },
     button(t('Copy link'), async () => toClipboard((await loadInvitation(room.id)).link, t('Copied the link.')),
       { 'aria-label': t('Copy link to {name}', { name: room.name }) }),

@@ -10,6 +10,7 @@ import { since, telephone } from '../words.js';
 import { ask, dialog, toast } from '../dialogs.js';
 import { askToRemove, bansPanel } from './bans.js';
 import { breakoutButtons, breakoutState, placementButtons, placementWords } from './breakout.js';
+import { endState, extendButton } from './extension.js';
 import { face } from './live.js';
 import { quality } from './quality.js';
 import { FieldError } from '../fielderrors.js';
@@ -42,7 +43,7 @@ const roles = { moderator: t('moderator'), speaker: t('guest'), 'listen-only': t
 export function draw(c) {
   const may = me.role !== 'readonly';
   const state = [c.phase === 'waiting' ? t('waiting for a moderator') : t('open'), c.locked && t('locked'), c.allMuted && t('all muted'),
-    c.recordingId && t('recorded'), c.captions && t('transcribed'), breakoutState(c)].filter(Boolean).join(', ');
+    c.recordingId && t('recorded'), c.captions && t('transcribed'), breakoutState(c), endState(c)].filter(Boolean).join(', ');
   return [
     head(c.roomName || t('Two-party call'), may && [
       button(c.locked ? t('Unlock') : t('Lock'), () => edit(path('conferences', c.id), { locked: !c.locked }),
@@ -52,6 +53,7 @@ export function draw(c) {
       !c.twoParty && button(c.sharingRestricted ? t('Allow screen sharing') : t('Restrict screen sharing'),
         () => edit(path('conferences', c.id), { sharingRestricted: !c.sharingRestricted }), { title: t('All but moderators') }),
       breakoutButtons(c),
+      extendButton(c),
       button(c.allMuted ? t('Unmute all') : t('Mute all'), () => edit(path('conferences', c.id), { allMuted: !c.allMuted }),
         { title: t('All but moderators') }),
       button(c.recordingId ? t('Stop recording') : t('Record|verb'),

@@ -317,6 +317,7 @@ export default {
   'Turn the next guest in the lobby away': 'Nächsten Gast im Warteraum abweisen',
   'Open or close breakout rooms': 'Gruppenräume öffnen oder schließen',
   'Visit the next breakout room': 'Nächsten Gruppenraum besuchen',
+  'Extend a scheduled conference': 'Geplante Konferenz verlängern',
   'Start or stop speaking to all rooms': 'Durchsage an alle Räume starten oder beenden',
   'Remove the guest who joined last': 'Zuletzt beigetretenen Gast entfernen',
   'End the conference for all': 'Konferenz für alle beenden',

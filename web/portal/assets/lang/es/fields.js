@@ -314,6 +314,7 @@ export default {
   'Turn the next guest in the lobby away': 'Rechazar al siguiente invitado de la sala de espera',
   'Open or close breakout rooms': 'Abrir o cerrar las salas de grupo',
   'Visit the next breakout room': 'Visitar la siguiente sala de grupo',
+  'Extend a scheduled conference': 'Prolongar una conferencia programada',
   'Start or stop speaking to all rooms': 'Empezar a hablar a todas las salas o dejar de hacerlo',
   'Remove the guest who joined last': 'Expulsar al último invitado que entró',
   'End the conference for all': 'Finalizar la conferencia para todos',

@@ -1,0 +1,38 @@
+package conference
+
+import (
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/internal/schedule"
+	"github.com/conclave-voice/conclave/store"
+)
+
+func TestExtendByKey(t *testing.T) {
+	upgraded := false
+	h := newHall(t, func(c *Config, r *Spec) {
+		c.Timetables = func() bool { return upgraded }
+		r.Schedule = schedule.Schedule{Start: c.Clock.Now().UTC().Format("2006-01-02T15:04"), Length: time.Hour}
+	})
+	first, second, visitor := h.join(store.RoleModerator), h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+	c := first.seat.Conference()
+	running := func() []Running { return c.host.Running(Query{Room: c.room.ID, Timetable: true}) }
+	end := running()[0].Timetable.EndsAt()
+
+	first.press("#*")
+	upgraded = true
+	visitor.press("#*")
+	second.press("#")
+	onItsWay := second.seat.press('*')
+	first.press("#*")
+	if err := c.Do(*onItsWay); err != nil {
+		t.Fatal(err)
+	}
+	if got := running()[0].Timetable.EndsAt().Sub(end); got != 15*time.Minute {
+		t.Errorf("extended by %v, want one step", got)
+	}
+	first.press("##")
+	if found := running(); len(found) > 0 {
+		t.Errorf("after its end: %+v", found)
+	}
+}
