@@ -9,6 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/postgres"
+	"github.com/conclave-voice/conclave/testenv/released"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -125,4 +127,25 @@ func TestEarlierChatAndPrivateMessagesOutliveTheFocus(t *testing.T) {
 	ben.Type("#chat-text", "secret\r")
 	hasChat(ann, "agenda <ü>", "again", "secret")
 	ben.Hides("Sending…")
+}
+
+func TestPrivateMessagesWaitForTheLastOlderNode(t *testing.T) {
+	testenv.Long(t)
+	old, current := released.Program(t, released.Floor), node.Several(t)
+	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
+	in := install(t, ctx, old, dsn, dsn, "a1", "a2", "a3")
+	in.start(old, "a1", "a2", "a3")
+	provisionNode(t, ctx, in.nodes["a1"])
+	in.awaitVoters("a1", "a2", "a3")
+	must(t, in.nodes["a1"].Upgrade(ctx, current))
+	must(t, in.nodes["a2"].Upgrade(ctx, current))
+	ann, ben := openPageClient(t, linkTo(t, ctx, in.nodes["a1"], "Weekly")), openPageClient(t, linkTo(t, ctx, in.nodes["a3"], "Weekly"))
+	for b, refusal := range map[*browser.Browser]string{ann: "upgrading", ben: "invalid"} {
+		b.Evaluate("join('me', '7654321')")
+		b.Holds("me.self.canChat && !me.self.canSignal")
+		b.Evaluate("me.send({do: 'private', id: me.people[0].id, text: 'secret'}); me.say('public')")
+		b.Holds(fmt.Sprintf("me.results == 'private:%s' && me.read() == 'public'", refusal))
+	}
+	in.nodes["a3"].Kill9()
+	ann.Holds("me.self.canSignal && !me.read().includes('secret')")
 }

@@ -1,5 +1,6 @@
 // The user's private messages, of which no node keeps a copy (callflow/browser/private.go), and the drafts for each recipient.
 
+import { isBrowser } from './i18n.js';
 import { maxMessages } from './meeting.js';
 
 /**
@@ -67,7 +68,7 @@ export class PrivateChat {
    * reaches reports whether the user can write to a participant. Phones have no chat.
    * @param {import('./meeting.js').Person} person
    */
-  reaches({ id, name }) { return Boolean(this.#meeting.self.canSignal) && id !== this.#meeting.self.id && name.endsWith(' (browser)'); }
+  reaches({ id, name }) { return Boolean(this.#meeting.self.canSignal) && id !== this.#meeting.self.id && isBrowser(name); }
 
   /**
    * choose changes the recipient. A draft stays with the person for whom it was written.
