@@ -89,7 +89,7 @@ func checkExtendKey(d *drafts.Draft, settings v1.RoomSettings) error {
 	var given store.Room
 	fields.ApplyRoom(&given, v1.RoomSettings{Keys: settings.Keys})
 	for key, action := range given.Keys {
-		if action == store.ActionExtend && d.Cluster.Supports(membership.Timetables) != nil { // its error names a node, which is not for customers
+		if action == store.ActionExtend && d.Cluster.Supports(membership.Timetables) != nil { // its error names a node
 			return fmt.Errorf("key %s extends a conference: %w", key, conference.ErrOldNode)
 		}
 	}

@@ -49,7 +49,7 @@ func (r *Roster) AwaitedStart(m *Member) time.Time {
 		return time.Time{}
 	}
 	next, found := punctual.Next(m.JoinedAt)
-	if !found || next.Start.Sub(m.JoinedAt) > max(r.settings.Schedule.Early, time.Hour)+aheadTime {
+	if !found || next.Start.Sub(m.JoinedAt) > max(r.settings.Schedule.Early, ModeratorLead)+aheadTime {
 		return time.Time{} // it has joined a conference that runs over
 	}
 	return next.Start

@@ -27,7 +27,7 @@ type Timetable struct {
 	RunsOver   bool  `json:"runsOver,omitempty"`
 }
 
-// EarlyTimetable returns the timetable of a conference that a moderator opens ahead of the next occurrence, or false if that is too far off.
+// EarlyTimetable returns the timetable of a conference that a moderator opens before the next occurrence, or false if it is too early.
 func EarlyTimetable(s schedule.Schedule, runsOver bool, now time.Time) (Timetable, bool) {
 	next, found := s.Next(now)
 	if !found || next.Start.Sub(now) > ModeratorLead {

@@ -17,7 +17,8 @@ func (w *world) endIn(rest time.Duration) time.Time {
 	w.Helper()
 	end := time.Now().UTC().Add(rest).Truncate(time.Second)
 	start := end.Add(-time.Hour).Truncate(time.Minute)
-	w.do("alpha-1", "rooms", "edit", "Room "+code, "--zone", "UTC", "--start", start.Format(time.RFC3339), "--length", end.Sub(start).String())
+	w.do("alpha-1", "rooms", "edit", "Room "+code, "--zone", "UTC", "--start", start.Format(time.RFC3339),
+		"--length", end.Sub(start).String())
 	return end
 }
 
@@ -45,8 +46,9 @@ func (w *world) turnedAway(at, code string) {
 // second.
 func (w *world) billed(caller string, least, most time.Duration) {
 	w.Helper()
-	const of = " FROM xdr WHERE service = 'conference' AND caller LIKE $1"
-	records, seconds, amount := w.count("SELECT count(*)"+of, caller), w.count("SELECT duration_s"+of, caller), w.count("SELECT amount"+of, caller)
+	const of = " FROM xdr WHERE service = 'conferencing' AND caller LIKE $1"
+	records := w.count("SELECT count(*)"+of, caller)
+	seconds, amount := w.count("SELECT duration_s"+of, caller), w.count("SELECT amount"+of, caller)
 	took, price := time.Duration(seconds)*time.Second, 50_000*max(seconds, 60)/60
 	w.Logf("%s: %v for %d millionths; by its own clock %v to %v", caller, took, amount, least, most)
 	if records != 1 || took < least-time.Second || took > most+time.Second || amount < price || amount > price+1 {

@@ -52,7 +52,7 @@ export class Meeting {
   /** When the breakout rooms close, by performance.now(); 0 without a timer. */
   closesAt = 0;
   /** The node's clock minus performance.now(). */
-  #clockOffset = 0;
+  #clockOffset = performance.timeOrigin;
   /** @type {string[]} */
   speaking = [];
   connected = false;
@@ -74,8 +74,6 @@ export class Meeting {
   /** @type {Map<string | undefined, (result: Result) => void>} by the keys of their commands */
   #requests = new Map();
   #name = '';
-  /** How far the node's clock is ahead of the browser's, in ms. */
-  #clockOffset = 0;
   /** @type {Map<string, Message>} by id */
   #chat = new Map();
   /** @type {Message[]} from before a reload; they are shown once the page knows its participant */
@@ -91,7 +89,7 @@ export class Meeting {
     devices.addEventListener('change', () => this.#sendTracks());
   }
 
-  /** The node's time in ms, because the browser's clock may be wrong. It is known in a conference that has an end. */
+  /** The node's time in ms, because the browser's clock may be wrong. */
   get now() { return performance.now() + this.#clockOffset; }
 
   get calling() { return Boolean(this.#line); }
@@ -109,9 +107,6 @@ export class Meeting {
 
   /** Those with a raised hand, the earliest first. */
   get hands() { return this.people.filter(p => p.hand).sort((a, b) => (a.turn ?? Infinity) - (b.turn ?? Infinity)); }
-
-  /** The time by the node's clock, in ms since 1970. */
-  get now() { return Date.now() + this.#clockOffset; }
 
   get chat() { return [...this.#restored, ...this.#chat.values()]; }
 
@@ -305,7 +300,6 @@ export class Meeting {
   /** @param {Update} update */
   #update({ self, people, banned = [], count, speaking = [], chat = [], signals = [], results = [], now }) {
     this.resuming = false;
-    if (now) this.#clockOffset = Date.parse(now) - Date.now();
     this.seated = Boolean(self.id);
     if (self.answerBy && now) this.answerBy = performance.now() + Date.parse(self.answerBy) - Date.parse(now);
     if (this.seated || !this.self.id) this.self = self; // keep the tiles and badges during a move

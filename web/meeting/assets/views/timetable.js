@@ -56,7 +56,8 @@ export function timetableView({ meeting }) {
  * @param {string} time
  * @param {number} rest ms until then
  */
-const timeOfDay = (time, rest) => formatTime(time, { weekday: rest > 720 * minute ? 'short' : undefined, hour: 'numeric', minute: '2-digit' });
+const timeOfDay = (time, rest) =>
+  formatTime(time, { weekday: rest > 720 * minute ? 'short' : undefined, hour: 'numeric', minute: '2-digit' });
 
 /** @param {number} rest ms */
 export function countdown(rest) {
