@@ -2,7 +2,7 @@
 
 import { confirmed, create, element, keyedList, setText } from '../dom.js';
 import { t } from '../i18n.js';
-import { displayName } from './people.js';
+import { isBrowser, translateMark } from '../language.js';
 
 /** @typedef {import('../meeting.js').Meeting} Meeting */
 
@@ -23,11 +23,11 @@ function option(name, hint, checked) {
  */
 export async function askToRemove(meeting, person) {
   const { canRestrict = false, lobby: hasLobby } = meeting.self;
-  const limits = t(person.name.endsWith(' (browser)') ? 'bans.browser-hint' : 'bans.phone-hint');
+  const limits = t(isBrowser(person.name) ? 'bans.browser-hint' : 'bans.phone-hint');
   const ban = option('ban', person.host ? `${t('bans.moderator-hint')} ${limits}` : limits, canRestrict);
   const lobby = option('lobby', t('bans.lobby-hint'), false);
   const details = [canRestrict ? ban.label : create('p', {}, t('bans.unrecognizable')), ...hasLobby ? [] : [lobby.label]];
-  const question = t('people.remove-question', { name: displayName(meeting, person) });
+  const question = t('people.remove-question', { name: person.name });
   if (!await confirmed(question, t('people.remove-confirm'), 'danger', details)) return;
   if (lobby.input.checked) meeting.command('lobby', { on: true });
   meeting.command('remove', { id: person.id, on: ban.input.checked });
@@ -48,7 +48,7 @@ function banRow(meeting) {
 
   /** @param {import('../meeting.js').Ban} ban */
   function update(ban) {
-    setText(name, displayName(meeting, ban));
+    setText(name, translateMark(ban.name));
     setText(note, ban.unrecognizable ? t('bans.unrecognizable') : '');
     setText(lift, t('bans.lift'));
     lift.hidden = Boolean(ban.unrecognizable);
