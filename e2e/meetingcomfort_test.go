@@ -73,7 +73,11 @@ func TestPictureInPicture(t *testing.T) {
 		ben.Click("main", "Picture-in-picture")
 		ben.Holds("Boolean(" + video + ")")
 		setHidden(ben, true)
-		ben.Holds(video + ".getVideoPlaybackQuality().totalVideoFrames > 30 && !" + video + ".srcObject.getTracks()[0].canvas")
+		camera := video + ".srcObject?.getTracks().some(track => !track.canvas)"
+		ann.Toggle("camera")
+		ben.Holds("!" + camera)
+		ann.Toggle("camera")
+		ben.Holds(fmt.Sprintf("%s && !%s.paused && %[2]s.getVideoPlaybackQuality().totalVideoFrames > 20", camera, video))
 	}
 	const floating = "documentPictureInPicture.window?.document"
 	playsWhileHidden(floating + ".querySelector('video')")

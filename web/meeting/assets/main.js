@@ -52,8 +52,8 @@ const page = { room, devices, meeting, toolbar, panels, privateChat, redraw };
 
 // In the order of their buttons.
 const views = [
-  prejoinView, statusView, controlsView, mutedHintView, reactionsView,
-  peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
+  prejoinView, statusView, controlsView, mutedHintView, peopleView, chatView, moderationView, breakoutView, interpretationView,
+  reactionsView, stageView, captionsView,
   handsView, bansView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView, timetableView,
   aloneView,
   composerView, saveChatView,

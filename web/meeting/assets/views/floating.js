@@ -83,7 +83,8 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
     });
     return { button, state };
   });
-  scene.append(create('div', { role: 'status' }, recording, notice));
+  const title = create('h1', { className: 'hidden' });
+  scene.append(title, create('div', { role: 'status' }, recording, notice));
   inner.head.append(...[...document.querySelectorAll('style')].map(style => style.cloneNode(true)));
   inner.body.append(create('main', { className: 'floating' }, scene, ...controls.map(c => c.button)));
   inner.documentElement.className = document.documentElement.className;
@@ -91,6 +92,7 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
 
   return (/** @type {Source} */ source) => {
     inner.title = document.title;
+    setText(title, document.title);
     inner.documentElement.lang = language;
     const box = { left: 0, top: 0, width: scene.clientWidth, height: scene.clientHeight };
     tile.update({ ...source, box, large: false, pinned: false, alone: false });
@@ -148,7 +150,9 @@ class FloatingVideo {
   draw(source) {
     const wanted = source && document.pictureInPictureEnabled && this.#page.meeting.video?.available;
     const stream = wanted ? source.stream ?? this.#nameCard(source) : null;
-    if (this.#video.srcObject !== stream) this.#video.srcObject = stream;
+    if (this.#video.srcObject === stream) return;
+    this.#video.srcObject = stream;
+    if (this.height) this.#video.play().catch(() => {}); // autoplay skips an invisible element; the next source may interrupt this
   }
 
   /**
