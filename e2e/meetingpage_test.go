@@ -131,7 +131,7 @@ func TestMeetingPageModeration(t *testing.T) {
 	guest.Shows("You are in.")
 	guest.Hides("Moderation")
 
-	chooseFor(host, name, "Block microphone")
+	chooseFor(host, "<i>Bob</i>", "Block microphone")
 	guest.Shows("You can only listen.")
 	host.HearsNone(tone.Caller(1))
 	activate(host, `[title="Let `+name+` speak"]`)
@@ -157,7 +157,7 @@ func TestMeetingPageModeration(t *testing.T) {
 	looksWell("moderation")
 
 	host.Click("main", "People")
-	chooseFor(host, name, "Remove from the conference")
+	chooseFor(host, "<i>Bob</i>", "Remove from the conference")
 	host.Click("dialog", "Remove")
 	guest.Shows("The moderator has removed you")
 	guest.Click("main", "Join again")

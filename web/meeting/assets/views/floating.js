@@ -2,7 +2,7 @@
 //
 // Chromium and Firefox on a desktop can put a document there. Safari, and Chromium on Android, can only float a video.
 
-import { create, element, setText } from '../dom.js';
+import { create, setText } from '../dom.js';
 import { language, t } from '../i18n.js';
 import { setIcon } from '../icons.js';
 import { displayName } from './people.js';
@@ -76,13 +76,9 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
   const tile = createTile(meeting), scene = create('div', { className: 'floating-scene' }, tile.root);
   const notice = create('p', { className: 'notice small' }), recording = create('p', { id: 'recording', className: 'badge' });
   const controls = [...toolbar.buttons].filter(([{ id }]) => actions.includes(id)).map(([{ id, state }, original]) => {
-    const button = create('button', { id, className: 'icon' });
-    button.addEventListener('click', () => {
-      original.click();
-      if (document.querySelector('dialog[open]')) window.focus(); // the last moderator has a question to answer
-    });
-    return { button, state };
+    return { button: create('button', { id, className: 'icon', onclick: () => original.click() }), state };
   });
+  inner.addEventListener('click', () => document.querySelector('dialog[open]') && window.focus()); // the page has a question
   const title = create('h1', { className: 'hidden' });
   scene.append(title, create('div', { role: 'status' }, recording, notice));
   inner.head.append(...[...document.querySelectorAll('style')].map(style => style.cloneNode(true)));
@@ -111,7 +107,8 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
 
 /** urgentNotice returns the text of the page's first alert, because the user is not looking at the page. */
 function urgentNotice() {
-  return element('waiting').textContent || document.querySelector('.notices [role=alert] .notice:not([hidden]) p')?.textContent || '';
+  const places = ['[role=alertdialog][open] h2', '#waiting', '.notices [role=alert] .notice:not([hidden]) p'];
+  return places.map(place => document.querySelector(place)?.textContent).find(Boolean) ?? '';
 }
 
 class FloatingVideo {
