@@ -123,6 +123,7 @@ func routeNumber(c *connection) *cobra.Command {
 	cmd.Flags().StringVar(&to.Group, "group", "", "a ring `GROUP`, a queue, opening hours or a menu, by name or extension")
 	cmd.Flags().StringVar(&to.Room, "room", "", "a `ROOM` of the number's account, by id or name: callers join without a code")
 	cmd.Flags().BoolVar(&to.None, "none", false, "refuse its calls")
+	cmd.Flags().BoolVar(&to.CallerID, "caller-id", false, "also make it the caller ID of its account")
 	cmd.MarkFlagsOneRequired("user", "group", "room", "none")
 	cmd.MarkFlagsMutuallyExclusive("user", "group", "room", "none")
 	return cmd

@@ -59,9 +59,9 @@ func (m newManager) buildReception() {
 	m.retype("name", "Welcome")
 	m.Choose("dialog [name=file]", menuGreeting(m.t))
 	m.pick("key1", "Support")
-	m.pick("key2", "李明")
+	m.pick("key2", "Ελένη")
 	m.confirm("Save")
-	m.sees("menu", "Key 2", "李明")
+	m.sees("menu", "Key 2", "Ελένη")
 
 	m.goTo("Opening hours")
 	m.Click("main", "New opening hours")
@@ -77,6 +77,9 @@ func (m newManager) buildReception() {
 	m.pick("destination", "Office")
 	m.confirm("Save")
 	m.sees("numbers", "Change destination", "Office")
+	m.Click("main", "Change destination")
+	m.Shows("Your outside calls show this number.")
+	m.confirm("Save")
 }
 
 func TestANewManagerRunsThePhoneSystem(t *testing.T) {
@@ -100,7 +103,7 @@ func newManagersFirstDay(t *testing.T, width int64) {
 	m.hire("Jürgen O'Neil", "juergen@example.com")
 	invitation := m.shownOnce("Link")
 	m.confirm("Done")
-	m.hire("李明", "")
+	m.hire("Ελένη", "")
 	desk := m.configurePhone(1)
 	cat := "Cat <b>Jones</b>"
 	if width == desktopWidth {
@@ -156,6 +159,7 @@ func newManagersFirstDay(t *testing.T, width int64) {
 	m.Click("tbody", "Jürgen O'Neil")
 	m.sees("employee", "Online", "caller2")
 	m.Click("main", "Remove")
+	m.Shows("check them afterwards: Support.")
 	m.confirm("Remove")
 	m.Shows("New employee")
 	agent.dial("102")

@@ -22,7 +22,8 @@ func TestManagerLeadsANumberAndItsPayerStays(t *testing.T) {
 		{"customer", "POST /groups", `{"account":"cheap","name":"Front Desk"}`, 201, ""},
 		{"customer", "POST /rooms", `{"account":"cheap","name":"Cheap"}`, 201, ""},
 
-		{"customer", lead, `{"user":"177"}`, 200, paid},
+		{"customer", lead, `{"user":"177","callerId":true}`, 200, paid},
+		{"reader", "GET /accounts/" + string(f.one.account.ID), "", 200, `"from":"4989777"`},
 		{"reader", show, "", 200, `{"kind":"user","id":"ann","name":"Ann Lee"}`},
 		{"customer", lead, `{"room":"Cheap"}`, 422, "another account pays"},
 		{"customer", lead, `{"room":"Board"}`, 422, "several accounts"},

@@ -51,6 +51,10 @@ func (h NumberResource) putDestination(ctx context.Context, in *struct {
 		if err == nil && !reflect.DeepEqual(current, old) && !reflect.DeepEqual(current, n) { // the operator may have given it to another
 			return problem.New(http.StatusConflict, "number %s has just been changed; try again", n.Number)
 		}
+		if err == nil && in.Body.CallerID {
+			edit := store.AccountEdit{Settings: func(a *store.Account) { a.Calls.From = n.Number }}
+			_, err = d.EditAccount(ctx, auth.CallerOf(ctx).Scope, payer.ID, edit)
+		}
 		return cmp.Or(err, d.UpdateAccessNumber(ctx, n))
 	})
 	if errors.Is(err, store.ErrInUse) {

@@ -13,4 +13,6 @@ type PutNumberDestination struct {
 	Group string `json:"group,omitempty" maxLength:"255" doc:"A ring group, a queue, opening hours or a menu: id, name or extension"`
 	Room  string `json:"room,omitempty" maxLength:"255" doc:"Id or name of a room of the number's account. Callers join without a code"`
 	None  bool   `json:"none,omitempty" doc:"Calls are refused"`
+
+	CallerID bool `json:"callerId,omitempty" doc:"Also make the number the caller ID of the account that pays for it"`
 }

@@ -344,6 +344,8 @@ export default {
   'Add a queue or a ring group, then a menu and opening hours if you want them.':
     'Fügen Sie eine Warteschlange oder Rufgruppe hinzu, dann bei Bedarf ein Menü und Öffnungszeiten.',
   'Open groups and queues': 'Gruppen und Warteschlangen öffnen',
+  'Show your number when you call': 'Zeigen Sie beim Anrufen Ihre Rufnummer',
+  'Tick this where you choose the number’s destination.': 'Setzen Sie das Häkchen dort, wo Sie das Ziel der Rufnummer wählen.',
   'Lead your number there': 'Leiten Sie Ihre Rufnummer dorthin',
   'Choose where calls to your number go.': 'Wählen Sie, wohin Anrufe an Ihre Rufnummer gehen.',
   'You have no number yet. Ask your provider for one.': 'Sie haben noch keine Rufnummer. Fragen Sie Ihren Anbieter danach.',

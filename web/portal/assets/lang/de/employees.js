@@ -21,6 +21,7 @@ export default {
   'Use an existing phone': 'Vorhandenes Telefon verwenden',
   'The phone stays, because a colleague uses it too. Reset its password.':
     'Das Telefon bleibt, weil auch ein Kollege es nutzt. Setzen Sie das Passwort des Telefons zurück.',
+  'These lose a destination, so check them afterwards: {names}.': 'Hier entfällt ein Ziel, bitte danach prüfen: {names}.',
   'The phones and devices stop working, and the voice messages are deleted.':
     'Die Telefone und Geräte funktionieren nicht mehr, und die Sprachnachrichten werden gelöscht.',
   'Calls to {numbers} are refused until you choose another destination.':
@@ -109,7 +110,7 @@ export default {
   'No attempt is known from the last 48 hours. Check the server and the username in the phone.':
     'Aus den letzten 48 Stunden ist kein Versuch bekannt. Prüfen Sie Server und Benutzernamen im Telefon.',
   'Copy it now: it cannot be shown again.': 'Jetzt kopieren: Eine erneute Anzeige ist nicht möglich.',
-  'Copy the secret': 'Geheimnis kopieren',
+  'Copy the secret': 'Schlüssel kopieren',
   'Refresh': 'Aktualisieren',
   'All calls': 'Alle Anrufe',
   'When I am busy': 'Wenn bei mir besetzt ist',

@@ -143,6 +143,7 @@ export default {
   'Link to the recording': 'Link zur Aufzeichnung',
   'It works until {day}. Copy it now: it is shown only once.': 'Er gilt bis {day}. Kopieren Sie ihn jetzt: Er wird nur einmal angezeigt.',
   'Search recordings': 'Aufzeichnungen suchen',
+  'Recordings of your phone calls are in your call history.': 'Aufzeichnungen Ihrer Anrufe finden Sie im Anrufverlauf.',
   'There are no recordings yet.': 'Es gibt noch keine Aufzeichnungen.',
   'There are no recordings. Moderators start one by pressing ** in a conference, or with the Record button on its page.':
     'Es gibt keine Aufzeichnungen. Moderatoren starten eine mit ** in einer Konferenz oder mit „Aufzeichnen“ auf deren Seite.',

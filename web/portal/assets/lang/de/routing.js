@@ -216,6 +216,10 @@ export default {
   'Each of your numbers leads to opening hours, a menu, a queue, a group, an employee or a room.':
     'Jede Ihrer Rufnummern führt zu Öffnungszeiten, einem Menü, einer Warteschlange, einer Gruppe, einem Mitarbeiter oder einem Raum.',
   'Rooms, without an access code': 'Räume, ohne Zugangscode',
+  'Your outside calls show this number.': 'Ihre externen Anrufe zeigen diese Rufnummer.',
+  'They now show {number}.': 'Derzeit zeigen sie {number}.',
+  'Without a number, they are anonymous.': 'Ohne Rufnummer sind sie anonym.',
+  'Show this number on outside calls': 'Diese Rufnummer bei externen Anrufen anzeigen',
   'New calls go there at once.': 'Neue Anrufe gehen sofort dorthin.',
   'Add an employee, a menu or a room first.': 'Fügen Sie zuerst einen Mitarbeiter, ein Menü oder einen Raum hinzu.',
   'Only the rooms of the account that pays for this number are listed.':

@@ -336,6 +336,8 @@ export default {
   'Add a queue or a ring group, then a menu and opening hours if you want them.':
     'Añada una cola o un grupo de llamada y, si lo desea, un menú y un horario de atención.',
   'Open groups and queues': 'Abrir grupos y colas',
+  'Show your number when you call': 'Muestre su número al llamar',
+  'Tick this where you choose the number’s destination.': 'Marque la casilla al elegir el destino del número.',
   'Lead your number there': 'Dirija allí su número',
   'Choose where calls to your number go.': 'Elija adónde van las llamadas a su número.',
   'You have no number yet. Ask your provider for one.': 'Aún no tiene número. Pida uno a su proveedor.',

@@ -21,6 +21,7 @@ export default {
   'Use an existing phone': 'Usar un teléfono existente',
   'The phone stays, because a colleague uses it too. Reset its password.':
     'El teléfono se conserva porque también lo usa un compañero. Restablezca la contraseña del teléfono.',
+  'These lose a destination, so check them afterwards: {names}.': 'Estos pierden un destino; revíselos después: {names}.',
   'The phones and devices stop working, and the voice messages are deleted.':
     'Los teléfonos y dispositivos dejan de funcionar y los mensajes de voz se borran.',
   'Calls to {numbers} are refused until you choose another destination.':

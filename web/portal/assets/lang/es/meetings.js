@@ -142,6 +142,7 @@ export default {
   'Link to the recording': 'Enlace a la grabación',
   'It works until {day}. Copy it now: it is shown only once.': 'Funciona hasta el {day}. Cópielo ahora: solo se muestra una vez.',
   'Search recordings': 'Buscar grabaciones',
+  'Recordings of your phone calls are in your call history.': 'Las grabaciones de sus llamadas están en su historial de llamadas.',
   'There are no recordings yet.': 'Aún no hay grabaciones.',
   'There are no recordings. Moderators start one by pressing ** in a conference, or with the Record button on its page.':
     'No hay grabaciones. Los moderadores inician una pulsando ** en una conferencia o con el botón «Grabar» de su página.',

@@ -216,6 +216,10 @@ export default {
   'Each of your numbers leads to opening hours, a menu, a queue, a group, an employee or a room.':
     'Cada uno de sus números dirige a un horario de atención, un menú, una cola, un grupo, un empleado o una sala.',
   'Rooms, without an access code': 'Salas, sin código de acceso',
+  'Your outside calls show this number.': 'Sus llamadas externas muestran este número.',
+  'They now show {number}.': 'Ahora muestran {number}.',
+  'Without a number, they are anonymous.': 'Sin un número, son anónimas.',
+  'Show this number on outside calls': 'Mostrar este número en las llamadas externas',
   'New calls go there at once.': 'Las nuevas llamadas van allí de inmediato.',
   'Add an employee, a menu or a room first.': 'Añada primero un empleado, un menú o una sala.',
   'Only the rooms of the account that pays for this number are listed.': 'Solo se muestran las salas de la cuenta que paga este número.',

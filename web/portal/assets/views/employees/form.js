@@ -1,6 +1,6 @@
 // The dialogs that add, edit and remove an employee.
 
-import { edit, get, path, post } from '../../api.js';
+import { all, edit, get, path, post } from '../../api.js';
 import { variants } from '../../choices.js';
 import { toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
@@ -110,13 +110,26 @@ export async function linkPhone(employee) {
   await editObject(t('Use an existing phone'), [phone, signsInAgain(employee)], {}, values => edit(path('people', employee.id), values));
 }
 
+/**
+ * groupsLeadingTo returns the names of the groups, menus and opening hours that send calls to a user or its mailbox.
+ * @param {{username: string, extension?: string}} user
+ */
+async function groupsLeadingTo({ username, extension }) {
+  const names = [username, localName(username), extension].flatMap(name => name ? [name, '*99' + name] : []);
+  return (await all('/groups')).filter(({ members, fallback, menu, hours }) =>
+    [...members, fallback, ...Object.values(menu?.choices ?? {}), hours?.open, hours?.closed, hours?.holiday]
+      .some(to => names.includes(to))).map(group => group.name);
+}
+
 /** @type {(employee: Employee, numbers?: string[]) => Promise<boolean>} */
 export async function removeEmployee({ id, name, person, sipUser, shared }, numbers = []) {
   const ofPhone = shared ? t('The phone stays, because a colleague uses it too. Reset its password.')
     : t('The phones and devices stop working, and the voice messages are deleted.');
   const ofNumbers = numbers.length > 0 && !shared &&
     t('Calls to {numbers} are refused until you choose another destination.', { numbers: numberList(numbers) });
-  const effects = [sipUser && ofPhone, ofNumbers, person && removalEffects].filter(Boolean).join(' ');
+  const groups = sipUser && !shared ? await groupsLeadingTo(sipUser) : [];
+  const ofGroups = groups.length > 0 && t('These lose a destination, so check them afterwards: {names}.', { names: groups.join(', ') });
+  const effects = [sipUser && ofPhone, ofNumbers, ofGroups, person && removalEffects].filter(Boolean).join(' ');
   if (await removeObject(name, await companyPath('employees', id), effects)) location.hash = '/employees';
   return false;
 }

@@ -18,6 +18,7 @@ import { loadStatus, stopwatch } from '../groups/status.js';
  * @property {User[]} users
  * @property {{id: string, kind: string}[]} groups
  * @property {{application: string, customerId?: string, destination?: {kind: string}}[]} numbers
+ * @property {{calls: {from?: string}}[]} accounts
  * @property {{calls: number, answered: number, missed: number, outgoing: number}} [today] absent if it cannot be read
  */
 
@@ -37,8 +38,9 @@ export const hasPhones = ({ users, groups, numbers }) => users.length + groups.l
 
 /** @returns {Promise<Office>} */
 async function loadOffice() {
-  const [users, groups, numbers] = await Promise.all([all('/sip-users', maxUsers), all('/groups'), all('/numbers')]);
-  const office = { users, groups, numbers };
+  const [users, groups, numbers, accounts] = await Promise.all([all('/sip-users', maxUsers), all('/groups'), all('/numbers'),
+    all('/accounts')]);
+  const office = { users, groups, numbers, accounts };
   if (!hasPhones(office)) return office;
   const report = await get('/call-log/report' + query(parametersOf({ period: 'today' }))).catch(() => undefined);
   return { ...office, today: report?.total };

@@ -11,7 +11,7 @@ import { isOffline } from './phones.js';
 /** @typedef {{title: string, says: string, done: boolean, to: string, action: string}} Step */
 
 /** @type {(office: Office) => Step[]} */
-function stepsOf({ users, groups, numbers, today }) {
+function stepsOf({ users, groups, numbers, accounts, today }) {
   const own = numbers.filter(n => n.customerId || n.application === 'forward');
   return [
     { title: t('Add your employees'), says: t('Each gets an extension, a sign-in and a mailbox.'),
@@ -24,6 +24,9 @@ function stepsOf({ users, groups, numbers, today }) {
     { title: t('Lead your number there'),
       says: own.length > 0 ? t('Choose where calls to your number go.') : t('You have no number yet. Ask your provider for one.'),
       done: own.some(n => n.application === 'forward' && n.destination?.kind !== 'none' || n.application === 'program'),
+      to: '/numbers', action: t('Open numbers') },
+    { title: t('Show your number when you call'), says: t('Tick this where you choose the number’s destination.'),
+      done: accounts.some(a => a.calls.from) || users.length > 0 && users.every(u => u.number || u.pbx),
       to: '/numbers', action: t('Open numbers') },
   ];
 }

@@ -4,6 +4,7 @@ import { all, get, path, put } from '../../api.js';
 import { dialog, toast } from '../../dialogs.js';
 import { button, h } from '../../dom.js';
 import { editObject, select } from '../../editor.js';
+import { tick } from '../../forms.js';
 import { t } from '../../i18n.js';
 import { query } from '../../listing.js';
 import { link } from '../../parts.js';
@@ -40,11 +41,19 @@ function chosen({ destination: to }) {
   return to.kind === 'room' ? option('room', to.id) : option('group', to.name);
 }
 
+/** @type {(n: Values, account: Values) => unknown} */
+function callerIdField(n, { calls: { from } }) {
+  if (from === n.number) return h('p', { class: 'soft' }, t('Your outside calls show this number.'));
+  const says = from ? t('They now show {number}.', { number: telephone(from) }) : t('Without a number, they are anonymous.');
+  return tick(t('Show this number on outside calls'), 'callerId', !from && Boolean(n.forwarding), { says });
+}
+
 /** @param {Values} n */
 export async function chooseDestination(n) {
   const payer = await payerOf(n);
   if (!payer) throw new Error(t('Only your provider can change this number.'));
-  const [directory, rooms] = await Promise.all([Directory.of(payer.customerId), all('/rooms' + query({ customer: payer.customerId }))]);
+  const [directory, rooms, account] = await Promise.all([Directory.of(payer.customerId),
+    all('/rooms' + query({ customer: payer.customerId })), get(path('accounts', payer.accountId))]);
   const own = rooms.filter(room => room.accountId === payer.accountId);
   const sections = [
     ...directory.sections.filter(s => s.kind !== 'mailbox'),
@@ -55,9 +64,10 @@ export async function chooseDestination(n) {
   const saved = await dialog(telephone(n.number), [
     groupedChoice(t('Calls go to'), 'destination', chosen(n), options, { required: true, says, 'data-field': 'user group room' }),
     own.length < rooms.length && h('small', null, t('Only the rooms of the account that pays for this number are listed.')),
+    callerIdField(n, account),
     !n.destination && h('p', { class: 'warn' }, t('Only your provider can restore the present destination.')),
   ], t('Save'), false, (/** @type {FormData} */ form) =>
-    put(path('numbers', n.id, 'destination'), JSON.parse(String(form.get('destination')))));
+    put(path('numbers', n.id, 'destination'), { ...JSON.parse(String(form.get('destination'))), callerId: form.has('callerId') }));
   if (saved) toast(t('Saved.'));
 }
 
