@@ -115,10 +115,11 @@ export async function linkPhone(employee) {
  * @param {{username: string, extension?: string}} user
  */
 async function groupsLeadingTo({ username, extension }) {
-  const names = [username, localName(username), extension].flatMap(name => name ? [name, '*99' + name] : []);
+  const names = [username, localName(username), extension].flatMap(name => name || []);
+  const isUser = (to = '') => names.some(name => to === name || /^[*#]/.test(to) && to.endsWith(name));
   return (await all('/groups')).filter(({ members, fallback, menu, hours }) =>
-    [...members, fallback, ...Object.values(menu?.choices ?? {}), hours?.open, hours?.closed, hours?.holiday]
-      .some(to => names.includes(to))).map(group => group.name);
+    [...members, fallback, ...Object.values(menu?.choices ?? {}), hours?.open, hours?.closed, hours?.holiday].some(isUser))
+    .map(group => group.name);
 }
 
 /** @type {(employee: Employee, numbers?: string[]) => Promise<boolean>} */
