@@ -249,6 +249,7 @@ func TestPortalCustomerPagesAreAccessible(t *testing.T) {
 	b.Hides("API tokens")
 	for page, shows := range map[string]string{"accounts": "Balance", "accounts/account one": "Ledger", "numbers": "Leads to"} {
 		b.visit(page)
-		b.Holds(fmt.Sprintf("document.querySelector('main').textContent.includes(%q) && !document.querySelector('main button')", shows))
+		b.Holds(fmt.Sprintf("document.querySelector('main').textContent.includes(%q)", shows))
+		b.Holds("[...document.querySelectorAll('main button')].every(b => b.textContent === 'Change destination')")
 	}
 }
