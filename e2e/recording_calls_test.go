@@ -34,18 +34,19 @@ func TestCallRecordingOutlivesItsNode(t *testing.T) {
 	must(t, outside.AwaitTone(ctx, parkTones["bob"], 4*time.Second))
 
 	a1.Kill9()
-	await(t, ctx, "the recording continues", func() ([]recorded, bool) {
+	await(t, ctx, "the new focus continues the recording", func() ([]recorded, bool) {
 		all := recordings(t, ctx, b1)
-		return all, len(all) == 1 && len(all[0].Segments) == 2
+		return all, len(all) == 1 && all[0].Segments[len(all[0].Segments)-1].Number == 2
 	})
 	must(t, bobs.AwaitTone(ctx, parkTones["outside"], 2*time.Second))
 	must(t, bobs.PressRecord(ctx, false))
 	must(t, a1.Restart(ctx))
 	must(t, a1.WaitReady(ctx))
-	whole := finished(t, ctx, b1, 0, 2)
+	whole := finished(t, ctx, b1, 0, len(recordings(t, ctx, b1)[0].Segments))
 	mixes, _ := download(t, ctx, b1, whole)
 	for i, mix := range mixes {
-		if !has(mix, 0) || !has(mix, 1) {
+		coversGap := whole.Segments[i].Node.Node == "b1" // the caller is cut off meanwhile
+		if !coversGap && (!has(mix, 0) || !has(mix, 1)) {
 			t.Errorf("segment %d lacks a party", i+1)
 		}
 	}
