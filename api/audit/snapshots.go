@@ -71,9 +71,13 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 	case store.CallRule:
 		return named("call-rule", string(v.ID), "", "", carriers.RuleView(v))
 	case store.Contact:
-		return named("contact", string(v.ID), v.Name, v.CustomerID, phonebook.ContactView(v))
+		p := named("contact", string(v.ID), v.Name, v.CustomerID, phonebook.ContactView(v))
+		p.Key = []string{"number", "mobile"} // an erasure finds the entry by these
+		return p
 	case store.BlockedCaller:
-		return named("blocked-caller", string(v.ID), v.Number, v.CustomerID, phonebook.BlockedCallerView(v))
+		p := named("blocked-caller", string(v.ID), v.Number, v.CustomerID, phonebook.BlockedCallerView(v))
+		p.Key = []string{"number"}
+		return p
 	case store.CallLink:
 		return named("call-link", string(v.ID), v.To, v.CustomerID, numbers.CallLinkView(v))
 	case store.OwnedUser:

@@ -33,7 +33,7 @@ func (o *auditedRequest) clerk(snapshot Snapshotter, entry func() store.TrailEnt
 			maps.DeleteFunc(is.Fields, unset)
 		}
 		t.Fields = differences(was.Fields, is.Fields, now.Key...)
-		return t, before == nil || after == nil || len(t.Fields) > len(now.Key)
+		return t, before == nil || after == nil || len(differences(was.Fields, is.Fields)) > 0
 	}
 }
 

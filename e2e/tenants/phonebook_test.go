@@ -92,6 +92,7 @@ func eraseContact(w *world) {
 	f := w.firm()
 	dora := w.send(f.token, "POST /contacts", `{"name":"Dora","company":"Diaz","number":"040 5551234"}`)
 	w.send(f.token, "POST /contacts", `{"name":"Emil","number":"040 5551235"}`)
+	w.send(f.token, "PATCH /contacts/"+dora.ID, `{"name":"Dora Lee"}`)
 	w.send(f.token, "DELETE /contacts/"+dora.ID, "")
 	w.send(f.token, "POST /erasures", `{"number":"+49 40 5551234"}`)
 	w.await("the audit trail has only the other contact", func() bool {
