@@ -23,6 +23,9 @@ type Surroundings interface {
 // A participant has as long to answer as it may be alone, within these bounds.
 const minAnswerTime, maxAnswerTime = 20 * time.Second, 2 * time.Minute
 
+// maxBusyTime is how long a hold or speech can defer the question. The speaker may be a radio.
+const maxBusyTime = time.Hour
+
 // stayKey is the key that the question names. Any other key is an answer too, and keeps its usual meaning.
 const stayKey = '1'
 
@@ -33,12 +36,14 @@ const cutProbes = 4
 // Any doubt restarts the time, and so does a new focus: a late release costs minutes, and a wrong one drops a call.
 // Conference.mu guards it.
 type loneWatch struct {
-	who      store.ParticipantID // empty while nobody is alone
-	since    time.Time
-	asked    int           // how often the open question has been put
-	querying bool          // for calls that ring
-	nodes    []store.Place // the other nodes that have mixed callers of the room
-	unheard  int           // probes in a row that have found the media link to one of them cut
+	who         store.ParticipantID // empty while nobody is alone
+	since       time.Time
+	busyAt      time.Time // when it was last on hold, or spoke to a machine
+	doubtLogged bool
+	asked       int           // how often the open question has been put
+	querying    bool          // for calls that ring
+	nodes       []store.Place // the other nodes that have mixed callers of the room
+	unheard     int           // probes in a row that have found the media link to one of them cut
 }
 
 // tick advances the time. The lock is held.
@@ -77,18 +82,23 @@ func (w *loneWatch) observe(c *Conference, now time.Time) (events []roster.Event
 	w.noteNodes(c)
 	r, timeout := c.roster, c.room.AloneTimeout
 	m := r.Lone()
-	if m == nil || len(c.seats) > r.Len() || !c.leaveBy.IsZero() || w.inDoubt(c.host) { // a further seat is that of a caller who is joining
+	if m == nil || len(c.seats) > r.Len() || !c.leaveBy.IsZero() || w.inDoubt(c) { // a further seat is that of a caller who is joining
 		return w.restart(r, now, ""), false
 	}
 	until, seat := r.AnswerBy(m.ID), c.seats[m.ID]
 	switch {
-	case m.ID != w.who, w.asked > 0 && until.IsZero(), w.asked == 0 && c.speaksToMachine(m.ID):
+	case m.ID != w.who, w.asked > 0 && until.IsZero():
 		return w.restart(r, now, m.ID), false
 	case seat != nil && seat.status.Lost: // it cannot answer, and is asked when it is back
 		w.asked = 0
 		return r.WithdrawQuestion(now), false
 	case w.asked == 0:
-		return nil, now.Sub(w.since) >= timeout && now.Sub(r.AwaitedStart(m)) >= timeout
+		if m.OnHold || c.speaksToMachine(m.ID) {
+			w.busyAt = now
+		}
+		alone := now.Sub(w.since)
+		deferred := now.Sub(w.busyAt) < timeout && alone < maxBusyTime
+		return nil, alone >= timeout && !deferred && now.Sub(r.AwaitedStart(m)) >= timeout
 	case w.asked == 1 && now.Before(until) && until.Sub(now) <= answerTime(timeout)/2:
 		w.asked++
 		return r.AskToStay(now, m.ID, until), false
@@ -127,8 +137,8 @@ func (w *loneWatch) noteNodes(c *Conference) {
 }
 
 // inDoubt reports whether the other participants may be beyond a partition, or the question might not arrive.
-func (w *loneWatch) inDoubt(h *Host) bool {
-	around := h.config.Surroundings
+func (w *loneWatch) inDoubt(c *Conference) bool {
+	h, around := c.host, c.host.config.Surroundings
 	if around == nil {
 		return false
 	}
@@ -144,7 +154,13 @@ func (w *loneWatch) inDoubt(h *Host) bool {
 	} else {
 		w.unheard = 0
 	}
-	return w.unheard >= cutProbes || around.Partitioned() || !around.PassesQuestions()
+	partition, oldNode := w.unheard >= cutProbes || around.Partitioned(), !around.PassesQuestions()
+	if (partition || oldNode) && !w.doubtLogged {
+		h.config.Logger.Info("not asking the last participant whether to stay",
+			"conference", c.ID(), "room", c.room.ID, "partition", partition, "old_node", oldNode)
+	}
+	w.doubtLogged = partition || oldNode
+	return partition || oldNode
 }
 
 // speaksToMachine reports whether a participant is speaking to a recording or to an application, which may have an audience of its own.
@@ -177,7 +193,8 @@ func (b *Branch) soundQuestion(e roster.Event) {
 func (c *Caller) answerByKey(digit byte) (consumed bool) {
 	c.branch.mu.Lock()
 	asked := !c.view.roster.AnswerBy(c.id).IsZero()
-	consumed = asked && digit == stayKey && c.keys.entered == "" && !c.dialling.takes(c.branch.host.config.Clock.Now())
+	now := c.branch.host.config.Clock.Now()
+	consumed = asked && digit == stayKey && c.keys.idle(now) && !c.dialling.takes(now)
 	c.branch.mu.Unlock()
 	if asked {
 		c.Submit(c.by(Command{Verb: Stay}))

@@ -161,6 +161,14 @@ func TestAloneWithoutAConnection(t *testing.T) {
 	})
 }
 
+func TestAloneOnHold(t *testing.T) {
+	withLoner(t, store.Room{}, func(_ *testing.T, l *loner) {
+		l.seat.Hold(true)
+		l.after(maxBusyTime-aloneTimeout, false)
+		l.isAskedInTime()
+	})
+}
+
 func TestAloneWhileWaiting(t *testing.T) {
 	for _, room := range []store.Room{{Moderated: true}, {Lobby: true}} {
 		withLoner(t, room, func(_ *testing.T, l *loner) { l.after(2*aloneTimeout, false) })

@@ -51,8 +51,11 @@ func (k *keypad) unmuteKey() string {
 
 // accepts reports whether a digit by itself accepts an unmute request.
 func (k *keypad) accepts(now time.Time, digit byte) bool {
-	return string(digit) == k.unmuteKey() && (k.entered == "" || now.Sub(k.last) > keyPause)
+	return string(digit) == k.unmuteKey() && k.idle(now)
 }
+
+// idle reports whether the next digit begins a key.
+func (k *keypad) idle(now time.Time) bool { return k.entered == "" || now.Sub(k.last) > keyPause }
 
 // Press is a DTMF digit, with the time at which it was pressed.
 type Press struct {
