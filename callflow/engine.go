@@ -145,7 +145,7 @@ func New(c Config) *Engine {
 	e.Browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
-		Files: e.ChatFiles, SignalsSupported: c.Cluster.SignalsSupported, RestrictionsSupported: c.Cluster.RestrictionsSupported,
+		Files: e.ChatFiles, SignalsSupported: c.Cluster.SignalsSupported,
 	})
 	e.restorers = []restorer{
 		e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency, recordings,

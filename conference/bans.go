@@ -8,6 +8,11 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+// RestrictsGuests reports whether all nodes enforce bans and restricted screen sharing. Until they do, a ban only removes.
+func (h *Host) RestrictsGuests() bool {
+	return h.config.GuestRestrictions == nil || h.config.GuestRestrictions()
+}
+
 // fingerprints returns those of all seats. The lock is held.
 func (c *Conference) fingerprints() roster.Fingerprints {
 	known := make(roster.Fingerprints, len(c.seats))

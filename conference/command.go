@@ -129,7 +129,7 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 			return nil, c.represent(k.By.Participant, k.Party)
 		}, nil
 	}
-	if k.Verb == Eject && k.On {
+	if k.Verb == Eject && k.On && c.host.RestrictsGuests() {
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 			return r.Ban(now, k.Participant, c.fingerprints(), k.By)
 		}, nil

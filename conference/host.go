@@ -76,6 +76,8 @@ type Config struct {
 	Recognizes bool
 	// Timetables reports whether all nodes support roster.Timetable. It must not block. It is nil on a node without a cluster.
 	Timetables func() bool
+	// GuestRestrictions does the same for bans and restricted screen sharing.
+	GuestRestrictions func() bool
 	// CaptionsMissed is called when a room that always has captions gets none for lack of a recognizer. It may be nil.
 	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.

@@ -44,6 +44,7 @@ func (n *Node) openConferences(ctx context.Context) (err error) {
 	if n.cluster != nil {
 		hosting.Voices, hosting.Notify, hosting.Relays = n.audio.Links, n.cluster.Foci().Notify, n.config.Role == "edge"
 		hosting.Timetables = func() bool { return n.cluster.View.LiveSupport(membership.Timetables) }
+		hosting.GuestRestrictions = func() bool { return n.cluster.View.LiveSupport(membership.GuestRestrictions) }
 		hosting.Surroundings = surroundings{n.cluster.Map}
 	}
 	n.host = conference.NewHost(hosting)
@@ -120,7 +121,6 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
 	c.Cluster.SignalsSupported = func() bool { return n.cluster.View.LiveSupport(membership.Signals) }
-	c.Cluster.RestrictionsSupported = func() bool { return n.cluster.View.LiveSupport(membership.GuestRestrictions) }
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 		return n.sip.Restore(ctx, st, h)

@@ -3,6 +3,7 @@ package rooms
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"net/http"
 	"strings"
 	"time"
@@ -41,6 +42,9 @@ func (h joinLinkResource) makeJoinLink(ctx context.Context, in *struct {
 	}
 	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
 	link := weblink.Join{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
+	if link.Name != "" {
+		link.ID = rand.Text()[:10]
+	}
 	link.Overtime = want.Until.IsZero() && !room.Schedule.IsZero()
 	now := h.now()
 	if link.Until, err = rest.LinkExpiry(want.Until, now, linkTime(room.Schedule, now)); err != nil {

@@ -21,6 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
@@ -56,8 +57,6 @@ type Config struct {
 	StandbySockets []string
 	// SignalsSupported reports whether all running nodes pass signals on. It is nil outside a cluster.
 	SignalsSupported func() bool
-	// RestrictionsSupported does the same for bans and restricted screen sharing.
-	RestrictionsSupported func() bool
 	// Video returns the server for video, or nil while there is none. It may be nil.
 	Video func() *webrtc.Server
 	// Calls takes over a call whose page reconnects at this node.
@@ -138,7 +137,8 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 		c.Step("link", call.OK, string(c.Party.Role)+" of "+room.Name)
 	}
 	c.Row.CustomerID, c.Row.From, c.Row.Withheld = room.CustomerID, displayName(name), false
-	s.attach(c, Identity{Seat: secretHash(in), Role: c.Party.Role, Fingerprint: fingerprintOf(header(in, browserHeader), grant)})
+	s.attach(c, Identity{Seat: secretHash(in), Role: c.Party.Role})
+	member.Of(c).Options.Fingerprint = fingerprintOf(header(in, browserHeader), grant)
 	return nil
 }
 

@@ -1,8 +1,6 @@
 package browser
 
 import (
-	"time"
-
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -15,14 +13,10 @@ func fingerprintOf(browserID string, link weblink.Join) (f roster.Fingerprint) {
 	if len(browserID) >= minSecretLength {
 		f.Browser = member.FingerprintHash("browser", browserID)
 	}
-	if link.Name != "" {
-		f.Link = member.FingerprintHash(link.Name, link.Until.Format(time.RFC3339))
+	if link.ID != "" {
+		f.Link = member.FingerprintHash("link", link.ID)
 	}
 	return f
-}
-
-func (s *Service) restrictsGuests() bool {
-	return s.config.RestrictionsSupported == nil || s.config.RestrictionsSupported()
 }
 
 // bannedPerson is a ban as a moderator's page shows it.

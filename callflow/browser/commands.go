@@ -152,7 +152,7 @@ func (p *page) execute(r request) error {
 		return errInvalid
 	case member.Of(p.call).Policy().Keys != conference.KeysMenu: // the roster would take it for an application's command
 		return roster.ErrForbidden
-	case verb == conference.RestrictShare && r.On && !p.service.restrictsGuests():
+	case verb == conference.RestrictShare && r.On && !p.service.config.Focus.RestrictsGuests():
 		return conference.ErrOldNode
 	case verb == conference.Unban:
 		return p.submit(r, conference.Command{Verb: verb, To: r.ID})

@@ -42,8 +42,6 @@ type Saved struct {
 type Identity struct {
 	Seat string     `json:"Seat"` // the hash of its secret
 	Role store.Role `json:"Role"`
-
-	Fingerprint roster.Fingerprint `json:"Fingerprint,omitzero"`
 }
 
 // page is the call.Part and the call.Recovery of a call from the join page.
@@ -150,7 +148,6 @@ func (s *Service) attach(c *call.Call, id Identity) *page {
 	p := &page{service: s, call: c, identity: id, reconnects: make(chan reconnect, 1), receiver: rand.Text(), updateAt: c.Now()}
 	p.dialogReplaced, p.cancelDialog = context.WithCancel(context.Background())
 	c.Attach(p)
-	member.Of(c).Options.Fingerprint = &p.identity.Fingerprint
 	if s.config.Video != nil {
 		pagevideo.Attach(c, s.config.Video, func() bool { return lacksPath(c) })
 	}
@@ -244,7 +241,7 @@ func (p *page) update(now time.Time) {
 	p.updating, p.updateAt = true, now.Add(updateInterval)
 	sent, next, inform := p.sent, p.sent, p.informer()
 	next.self = selfOf(c, member.Of(c))
-	next.self.CanRestrict = next.self.Moderator && p.service.restrictsGuests()
+	next.self.CanRestrict = next.self.Moderator && p.service.config.Focus.RestrictsGuests()
 	next.self.CanCaption = next.self.CanCaption && p.service.config.Captions.Offered()
 	next.self.chatting = sent.self.chatting // messages are queued while the focus is being replaced
 	next.self.Languages, next.self.LastModerator = sent.self.Languages, sent.self.LastModerator

@@ -79,3 +79,6 @@ func (s *Service) Query(ctx context.Context, node store.Place, q conference.Quer
 	}
 	return found, err == nil
 }
+
+// RestrictsGuests is conference.Host.RestrictsGuests.
+func (s *Service) RestrictsGuests() bool { return s.config.Host.RestrictsGuests() }

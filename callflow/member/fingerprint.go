@@ -9,13 +9,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
-
-// guestCheckpointBans is how many of a conference's bans a guest's checkpoint has. With all of them, each ban in a large conference
-// would write megabytes to the Raft log. Moderators' checkpoints have all, and so has the memory of each node with a participant.
-const guestCheckpointBans = 10
 
 // placeholders are what networks send in place of a caller ID. The digits spell some of the words on a keypad.
 var placeholders = []string{
@@ -29,25 +27,25 @@ func FingerprintHash(parts ...string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:9])
 }
 
-// fingerprint returns what a ban recognizes the caller by.
+// fingerprint returns what a ban recognizes the caller by. It is taken at the first join, so that a move never waits for the database.
 func (m *Member) fingerprint() roster.Fingerprint {
-	if f := m.Options.Fingerprint; f != nil {
-		return *f
+	if m.Options.Fingerprint == (roster.Fingerprint{}) && !m.HasJoined() {
+		m.Options.Fingerprint = phoneFingerprint(m.call, m.service.config.Directory)
 	}
-	c := m.call
-	if user := cmp.Or(c.Party.User, c.Party.MobileOf); user != "" && !m.isPBX(user) {
-		return callerIDFingerprint("user\n"+user, c.Row.Withheld, true)
+	return m.Options.Fingerprint
+}
+
+// phoneFingerprint prefers the SIP user to the number, unless that user may be a PBX, which stands for many people.
+func phoneFingerprint(c *call.Call, users directory.Directory) roster.Fingerprint {
+	if name := cmp.Or(c.Party.User, c.Party.MobileOf); name != "" {
+		ctx, cancel := c.Node.StoreContext(context.Background())
+		defer cancel()
+		if user, customer := users.User(directory.Local(ctx), name); customer != "" && !user.PBX.Enabled {
+			return callerIDFingerprint("user\n"+name, c.Row.Withheld, true)
+		}
 	}
 	number, _ := c.Numbers()
 	return callerIDFingerprint(number, c.Row.Withheld, c.Party.Asserted || c.Outgoing())
-}
-
-// isPBX reports whether a SIP user stands for many people.
-func (m *Member) isPBX(name string) bool {
-	ctx, cancel := m.call.Node.StoreContext(context.Background())
-	defer cancel()
-	user, _ := m.service.config.Directory.User(ctx, name)
-	return user.PBX.Enabled
 }
 
 // callerIDFingerprint is zero for a caller ID that unrelated callers have in common, or that the visitor of a call link has typed.

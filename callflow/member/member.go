@@ -35,8 +35,8 @@ type Options struct {
 	Audible bool
 	// Video is set if the endpoint can have video. In a conference with video it works as Audible, because a relay carries only audio.
 	Video bool
-	// Fingerprint replaces the one that follows from the SIP user or the caller ID. It may be nil.
-	Fingerprint *roster.Fingerprint
+	// Fingerprint is what a ban recognizes the caller by. If it is zero, it follows from the SIP user or the caller ID.
+	Fingerprint roster.Fingerprint
 
 	// The following fields are cleared before Left.
 

@@ -40,6 +40,8 @@ type Saved struct {
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
 	// Sheds counts the attempts to move the call off an overloaded node.
 	Sheds int `json:"Sheds,omitempty"`
+
+	Fingerprint roster.Fingerprint `json:"Fingerprint,omitzero"`
 }
 
 // SavedRoom is the conference and the role of a member.
@@ -51,9 +53,7 @@ type SavedRoom struct {
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, ParticipantState: m.Member.returning(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
-	if st := &s.ParticipantState; st.Role != store.RoleModerator {
-		st.Bans = st.Bans.Latest(guestCheckpointBans)
-	}
+	s.ParticipantState, s.Fingerprint = s.ParticipantState.ForCheckpoint(), m.Options.Fingerprint
 	m.outage.saved = m.outage.lasts() && m.call.Answered()
 	if m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
@@ -104,6 +104,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		return err
 	}
 	m := s.Attach(c)
+	m.Options.Fingerprint = saved.Fingerprint
 	if saved.Found != nil {
 		c.Payer.Account = saved.CallAccount
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)

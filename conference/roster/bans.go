@@ -69,8 +69,8 @@ func (l *BanList) all() []Ban {
 	return *l
 }
 
-// Latest returns a list of the last n entries.
-func (l *BanList) Latest(n int) *BanList {
+// latest returns a list of the last n entries.
+func (l *BanList) latest(n int) *BanList {
 	if len(l.all()) <= n {
 		return l
 	}
@@ -93,7 +93,7 @@ func (l *BanList) with(e Event) *BanList {
 	b.Participant, b.Caller = e.Participant, e.Caller
 	others := slices.DeleteFunc(slices.Clone(l.all()), func(old Ban) bool { return old.Participant == b.Participant })
 	i, _ := slices.BinarySearchFunc(others, b, compareBans)
-	return new(BanList(slices.Insert(others, i, b))).Latest(MaxBans)
+	return new(BanList(slices.Insert(others, i, b))).latest(MaxBans)
 }
 
 // nextChange returns a time after that of all entries, which may come from a node whose clock is ahead.
@@ -102,6 +102,15 @@ func (l *BanList) nextChange(now time.Time) time.Time {
 		return all[len(all)-1].ChangedAt.Add(time.Microsecond)
 	}
 	return now
+}
+
+// checkpointBans fit into a call's checkpoint, even with long names. The memory of each node with a participant has all.
+const checkpointBans = 10
+
+// ForCheckpoint returns the state with only the latest bans.
+func (st ParticipantState) ForCheckpoint() ParticipantState {
+	st.Bans = st.Bans.latest(checkpointBans)
+	return st
 }
 
 // Bans returns the bans in force, the oldest first.
@@ -120,7 +129,7 @@ func (r *Roster) CheckBans(id store.ParticipantID, role store.Role, t Traits, f 
 }
 
 // Ban removes a participant and keeps it out. Guests in other tabs of its browser go with it.
-// A caller ID that another member shows too belongs to a company or a gateway, and is not banned.
+// A caller ID or a link that another member has too belongs to a company or a team, and is not banned.
 func (r *Roster) Ban(now time.Time, id store.ParticipantID, known Fingerprints, by By) ([]Event, error) {
 	return r.moderate(now, by, func(s *step) error {
 		m, f := r.Member(id), known[id]
@@ -136,6 +145,8 @@ func (r *Roster) Ban(now time.Time, id store.ParticipantID, known Fingerprints, 
 			case other == m:
 			case sameHash(f.Browser, g.Browser) && !other.Moderates():
 				leaving = append(leaving, other.ID)
+			case sameHash(f.Link, g.Link):
+				f.Link = ""
 			case sameHash(f.Withheld, g.Withheld), sameHash(f.CallerID, g.CallerID) && g.Withheld == "":
 				f.CallerID, f.Withheld = "", ""
 			}

@@ -34,6 +34,7 @@ func TestWhomABanCovers(t *testing.T) {
 		"the same browser":           {banned: browser, next: Fingerprint{Browser: "b"}, refused: true},
 		"the same personal link":     {banned: browser, next: Fingerprint{Browser: "c", Link: "l"}, refused: true},
 		"another browser":            {banned: browser, next: Fingerprint{Browser: "c"}},
+		"a team's link":              {banned: browser, other: Fingerprint{Link: "l"}, next: Fingerprint{Link: "l"}},
 		"a second tab":               {banned: browser, other: browser, next: browser, refused: true, otherLeaves: true},
 		"the same number":            {banned: shown, next: shown, refused: true},
 		"shown, then withheld":       {banned: shown, next: withheld, refused: true},

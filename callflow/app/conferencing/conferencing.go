@@ -60,7 +60,7 @@ func wantsCallBack(c *call.Call) bool {
 func (a *Application) callBack(c *call.Call, number string) {
 	m, node := member.Of(c), c.Node
 	in := outbound.Invitation{
-		Room: *m.Room(), Role: m.State().Role, Back: new(m.State()), Origin: dialplan.FromRoom, To: dialplan.Number(number),
+		Room: *m.Room(), Role: m.State().Role, Back: new(m.State().ForCheckpoint()), Origin: dialplan.FromRoom, To: dialplan.Number(number),
 		Withheld: c.Row.Withheld, By: "call " + string(c.Row.ID) + ", which was lost",
 	}
 	node.Tasks.Go("call back", func() {

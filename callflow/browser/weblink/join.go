@@ -25,6 +25,7 @@ type Join struct {
 	Host  bool   // else it is a guest's
 	Name  string // empty: the page asks for one
 	Until time.Time
+	ID    string // tells the links of namesakes apart for a ban; empty in a link without a name
 	// Overtime keeps the link valid after Until, while a conference runs that was scheduled to end by then.
 	Overtime bool
 }
@@ -61,7 +62,7 @@ func IsCode(token string) bool { return token != "" && strings.Trim(token, "0123
 
 // Sign makes the path of a link. The token is behind the number sign, so that no proxy logs it.
 func (k Keys) Sign(room store.Room, l Join) (string, error) {
-	c := joinClaims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until)}, l.Host, l.Name, l.Overtime}
+	c := joinClaims{jwt.RegisteredClaims{ExpiresAt: jwt.NewNumericDate(l.Until), ID: l.ID}, l.Host, l.Name, l.Overtime}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, c).SignedString(joinKey(k()[0], room, l.Host))
 	if err != nil {
 		return "", fmt.Errorf("sign a link: %w", err)
@@ -76,7 +77,7 @@ func (k Keys) Verify(room store.Room, token string, now time.Time) (Join, error)
 	if err != nil && !errors.Is(err, ErrExpired) {
 		return Join{}, err
 	}
-	return Join{c.Host, c.Name, c.ExpiresAt.UTC(), c.Overtime}, err
+	return Join{c.Host, c.Name, c.ExpiresAt.UTC(), c.ID, c.Overtime}, err
 }
 
 // Admit is Verify that honours Join.Overtime. runsLate is focus.Service.RunsLate.
