@@ -36,7 +36,7 @@ func TestPartitionedWithoutAMajority(t *testing.T) {
 		if n.Nodes["a1"].Partitioned() {
 			t.Error("one lost node of three counts as a partition")
 		}
-		n.Unplug(n.Nodes["a2"])
+		n.Unplug(n.Nodes["a2"], n.Nodes["a3"])
 		n.Await("the last node is in a minority", n.Nodes["a1"].Partitioned)
 	})
 }
