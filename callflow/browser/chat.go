@@ -121,11 +121,24 @@ func (p *page) trackWaiting(st roster.ParticipantState) {
 	}
 }
 
+// RoomEntry is when a participant entered its breakout room, or returned to the main room.
+type RoomEntry struct {
+	Room roster.GroupID `json:"Room,omitempty"`
+	At   time.Time      `json:"At"`
+}
+
+func (p *page) trackRoom(st roster.ParticipantState) {
+	if st.GroupID() != p.entered.Room {
+		p.entered = RoomEntry{st.GroupID(), p.call.Now()}
+	}
+}
+
 // reader is what decides which messages a page gets.
 type reader struct {
 	id      store.ParticipantID
 	since   time.Time // when it was let in; zero while it waits
-	history bool      // the room shows earlier chat
+	entered RoomEntry
+	history bool // the room shows earlier chat
 	sees    roster.Visibility
 	room    roster.GroupID
 }
@@ -160,6 +173,9 @@ type position struct {
 
 // read returns the next messages and signals, and advances the position.
 func (r reader) read(m *meeting, at *position, now time.Time) ([]textlog.Message, []textlog.Signal) {
+	if r.room != r.entered.Room { // a move has reached only one of the roster and the call
+		return nil, nil
+	}
 	if r.history && r.room != at.room { // it is a latecomer in this room
 		at.chat = 0
 	}
@@ -174,7 +190,8 @@ func (r reader) readChat(log *textlog.Log, after textlog.Cursor) textlog.Batch {
 	}
 	b := log.After(after, maxChatPerUpdate)
 	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool {
-		return !r.inRoomOf(m) || m.At.Before(r.since) && !(r.history && m.ForLatecomers)
+		earlier := m.At.Before(r.since) || m.At.Before(r.entered.At) && !m.Broadcast
+		return !r.inRoomOf(m) || earlier && !(r.history && m.ForLatecomers)
 	})
 	for i, m := range b.Messages {
 		b.Messages[i] = r.redact(m)

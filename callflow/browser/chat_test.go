@@ -28,6 +28,7 @@ func TestWhoReadsWhat(t *testing.T) {
 		textlog.Message{ID: "unannounced", At: early},
 		textlog.Message{ID: "early", At: early, ForLatecomers: true},
 		textlog.Message{ID: "breakout", At: early, ForLatecomers: true, Group: 1},
+		textlog.Message{ID: "before the move", At: now, Group: 1},
 		textlog.Message{ID: "new", At: now},
 	)
 	for kind, to := range map[textlog.Kind]store.ParticipantID{textlog.Private: "ben", textlog.Receipt: "ann"} {
@@ -35,6 +36,7 @@ func TestWhoReadsWhat(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	moved := RoomEntry{1, now.Add(time.Second)}
 	positions := map[store.ParticipantID]position{}
 	for _, c := range []struct {
 		reader
@@ -45,8 +47,8 @@ func TestWhoReadsWhat(t *testing.T) {
 		{reader{id: "eve", history: true}, ""},
 		{reader{id: "eve", history: true, since: now}, ""},
 		{reader{id: "eve", history: true, since: now, sees: roster.SeesMasked}, "early new"},
-		{reader{id: "eve", history: true, since: now, sees: roster.SeesMasked, room: 1}, "breakout"},
-		{reader{id: "eve", history: true, since: now, sees: roster.SeesMasked, room: 1}, ""},
+		{reader{id: "eve", history: true, since: now, sees: roster.SeesMasked, room: 1, entered: moved}, "breakout"},
+		{reader{id: "eve", history: true, since: now, sees: roster.SeesMasked, room: 1, entered: moved}, ""},
 	} {
 		at := positions[c.id]
 		messages, signals := c.read(&m, &at, now)

@@ -32,6 +32,7 @@ const (
 type Saved struct {
 	Browser   *Identity `json:"Browser,omitempty"`
 	ChatSince time.Time `json:"ChatSince,omitzero"`
+	ChatRoom  RoomEntry `json:"ChatRoom,omitzero"`
 	// UnloadedAfter is the time from the answer until the page unloaded, or 0. The clocks of two nodes may differ.
 	UnloadedAfter time.Duration `json:"UnloadedAfter,omitempty"`
 	// NoMediaPath is saved by pathWatch, also for the calls of other pages.
@@ -59,6 +60,7 @@ type page struct {
 
 	meeting   *meeting  // nil until the caller has joined
 	chatSince time.Time // when it was let in; zero while it waits
+	entered   RoomEntry
 	files     shownFiles
 	commands  commandQueue
 	status    statusReporter
@@ -164,7 +166,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	}
 	if err == nil && saved.Browser != nil {
 		p := s.attach(c, *saved.Browser)
-		p.chatSince = saved.ChatSince
+		p.chatSince, p.entered = saved.ChatSince, saved.ChatRoom
 		if saved.UnloadedAfter > 0 {
 			p.unloadedAt = c.AnsweredAt().Add(saved.UnloadedAfter)
 		}
@@ -173,7 +175,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 }
 
 func (p *page) Save() any {
-	saved := Saved{Browser: &p.identity, ChatSince: p.chatSince}
+	saved := Saved{Browser: &p.identity, ChatSince: p.chatSince, ChatRoom: p.entered}
 	if p.unloaded() {
 		saved.UnloadedAfter = p.unloadedAt.Sub(p.call.AnsweredAt())
 	}
@@ -209,6 +211,7 @@ func (p *page) Handle(e call.Event) bool {
 		p.followCaptions()
 	case member.Changed:
 		p.trackWaiting(e.State)
+		p.trackRoom(e.State)
 		p.followCaptions()
 	case call.Closing:
 		if p.meeting != nil {
@@ -249,7 +252,7 @@ func (p *page) update(now time.Time) {
 	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
 	user, readsChat := turn.User{Customer: c.Row.CustomerID, Caller: string(c.Row.ID)}, !lacksPath(c)
 	signer := p.historySigner()
-	reader := reader{id: next.self.ID, since: p.chatSince, history: member.Of(c).Room().ChatHistory}
+	reader := reader{id: next.self.ID, since: p.chatSince, entered: p.entered, history: member.Of(c).Room().ChatHistory}
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		var chat []textlog.Message
 		var signals []textlog.Signal

@@ -10,7 +10,7 @@ import (
 )
 
 // maxListed participants are listed by name, in the order in which they joined. So are as many raised hands, and as many
-// guests in the lobby.
+// guests in the lobby. Later moderators are listed too, so that guests can write to them.
 const maxListed = 200
 
 // rosterView is a conference as a page shows it.
@@ -76,7 +76,7 @@ func (v *rosterViews) build(r *roster.Roster, from viewpoint) (view rosterView) 
 		case m.VisibleIn(from.room):
 			view.count++
 		}
-		if len(*list) < maxListed || turns[m.ID] > 0 {
+		if len(*list) < maxListed || turns[m.ID] > 0 || m.Moderates() && len(*list) < 2*maxListed {
 			p := personOf(m, from.sees)
 			p.Turn, p.Status = turns[m.ID], v.statuses[m.ID]
 			*list = append(*list, p)

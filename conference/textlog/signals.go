@@ -18,12 +18,16 @@ const (
 )
 
 const (
-	// MaxSignals and MaxBytes bound each kind separately, so that applause cannot crowd out private messages.
+	// MaxSignals bounds each kind separately, so that applause cannot crowd out private messages.
 	MaxSignals = 100
 	// SignalLifetime is how long readers have to fetch a signal.
 	SignalLifetime = 3 * time.Second
 	// maxSignalBatch is in bytes of text. A batch fits into an INFO, and into an RPC beside a full Log.
 	maxSignalBatch = 8 << 10
+	// maxSignalBytes is what a node can fetch in a SignalLifetime, with room to spare for short signals, which it does not limit.
+	// One author may use a batch of it.
+	maxSignalBytes = 6 * maxSignalBatch
+	shortSignal    = 256
 )
 
 // Signal is a message that is passed on and then forgotten.
@@ -57,7 +61,7 @@ func (q *Signals) Post(now time.Time, s Signal) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.expire(now)
-	count, bytes := 1, len(s.Text)
+	count, bytes, ofAuthor := 1, len(s.Text), len(s.Text)
 	for _, h := range q.held {
 		if h.Kind != s.Kind {
 			continue
@@ -66,8 +70,11 @@ func (q *Signals) Post(now time.Time, s Signal) error {
 			return nil
 		}
 		count, bytes = count+1, bytes+len(h.Text)
+		if h.From == s.From {
+			ofAuthor += len(h.Text)
+		}
 	}
-	if count > MaxSignals || bytes > MaxBytes {
+	if count > MaxSignals || len(s.Text) > shortSignal && (bytes > maxSignalBytes || ofAuthor > maxSignalBatch) {
 		return ErrBusy
 	}
 	q.last++

@@ -3,7 +3,10 @@ package textlog
 import (
 	"errors"
 	"strconv"
+	"strings"
 	"testing"
+
+	"github.com/conclave-voice/conclave/store"
 )
 
 func TestSignalsAreBoundedByKindAndExpire(t *testing.T) {
@@ -23,5 +26,18 @@ func TestSignalsAreBoundedByKindAndExpire(t *testing.T) {
 	}
 	if left := q.After(t0.Add(SignalLifetime), 0, nil).Signals; len(left) != 0 {
 		t.Errorf("%d signals have not expired", len(left))
+	}
+}
+
+func TestLongSignalsLeaveRoomForOthers(t *testing.T) {
+	var q Signals
+	for i := range 20 { // two of each author
+		long := Message{ID: strconv.Itoa(i), From: store.ParticipantID(strconv.Itoa(i / 2)), Text: strings.Repeat("x", maxSignalBatch)}
+		if err := q.Post(t0, Signal{Kind: Private, Message: long}); (err == nil) != (i%2 == 0 && i/2 < maxSignalBytes/maxSignalBatch) {
+			t.Errorf("message %d: %v", i, err)
+		}
+	}
+	if err := q.Post(t0, Signal{Kind: Private, Message: Message{ID: "short", Text: "hello"}}); err != nil {
+		t.Error(err)
 	}
 }

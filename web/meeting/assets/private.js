@@ -1,13 +1,14 @@
 // The user's private messages, of which no node keeps a copy (callflow/browser/private.go), and the drafts for each recipient.
 
-import { isBrowser } from './i18n.js';
+import { t } from './i18n.js';
+import { isBrowser, translateMark } from './language.js';
 import { maxMessages } from './meeting.js';
 
 /**
  * @typedef {{id: string, name: string}} Peer the other party
  * @typedef {'sending' | 'undelivered' | 'unconfirmed'} Delivery
  * @typedef {import('./meeting.js').Message & {peer: Peer, delivery?: Delivery, restored?: boolean}} PrivateMessage
- * @typedef {{messages: PrivateMessage[], to?: Peer, drafts: Record<string, string>}} SavedPrivateChat
+ * @typedef {{messages: PrivateMessage[], to?: Peer, drafts: Record<string, string>, namesakes: [string, string[]][]}} SavedPrivateChat
  */
 
 /** After these errors the recipient may have the message all the same. */
@@ -24,6 +25,8 @@ export class PrivateChat {
   #drafts = {};
   /** The text that was typed before a recipient was chosen. It follows the choice until it is edited. */
   #carried = '';
+  /** @type {Map<string, string[]>} the ids that have had each name */
+  #namesakes = new Map();
   #meeting;
   #input;
 
@@ -43,6 +46,7 @@ export class PrivateChat {
       this.choose(undefined);
       this.messages = [];
       this.#drafts = {};
+      this.#namesakes.clear();
     });
   }
 
@@ -54,10 +58,14 @@ export class PrivateChat {
   }
 
   /** @returns {SavedPrivateChat} */
-  get saved() { return { messages: this.messages, to: this.to, drafts: { ...this.#drafts, [this.to?.id ?? '']: this.#input.value } }; }
+  get saved() {
+    const drafts = { ...this.#drafts, [this.to?.id ?? '']: this.#input.value };
+    return { messages: this.messages, to: this.to, drafts, namesakes: [...this.#namesakes] };
+  }
 
   /** @param {SavedPrivateChat} saved */
-  restore({ messages, to, drafts }) {
+  restore({ messages, to, drafts, namesakes }) {
+    this.#namesakes = new Map(namesakes);
     this.to = to;
     this.#drafts = drafts;
     this.#input.value = drafts[to?.id ?? ''] ?? '';
@@ -69,6 +77,18 @@ export class PrivateChat {
    * @param {import('./meeting.js').Person} person
    */
   reaches({ id, name }) { return Boolean(this.#meeting.self.canSignal) && id !== this.#meeting.self.id && isBrowser(name); }
+
+  /**
+   * nameOf tells namesakes apart, because anybody can type any name. Its additions follow the browser mark, where no typed text can be.
+   * @param {Peer} peer
+   */
+  nameOf({ id, name }) {
+    const ids = this.#namesakes.get(name) ?? [];
+    if (!ids.includes(id)) this.#namesakes.set(name, [...ids, id]);
+    const number = (ids.includes(id) ? ids.indexOf(id) : ids.length) + 1;
+    const moderates = this.#meeting.everybody.some(person => person.id === id && person.host);
+    return [translateMark(name), number > 1 && number, moderates && t('people.moderator')].filter(Boolean).join(' · ');
+  }
 
   /**
    * choose changes the recipient. A draft stays with the person for whom it was written.

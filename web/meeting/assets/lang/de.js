@@ -206,6 +206,7 @@ export default {
   'chat.unavailable': 'Sie können zurzeit keine Nachrichten senden.',
   'chat.hint-history': 'Wer später dazukommt, kann sie auch lesen.',
   'chat.save': 'Chat speichern',
+  'chat.saved-partly': 'Ältere Nachrichten können fehlen.',
   'chat.saved-file': 'Datei: {name}',
   'chat.saved-breakout': 'in einem Gruppenraum',
   'private.recipient': 'An',

@@ -204,6 +204,7 @@ export default {
   'chat.unavailable': 'You cannot send messages now.',
   'chat.hint-history': 'People who join later can read them too.',
   'chat.save': 'Save the chat',
+  'chat.saved-partly': 'Older messages may be missing.',
   'chat.saved-file': 'File: {name}',
   'chat.saved-breakout': 'in a breakout room',
   'private.recipient': 'To',

@@ -205,6 +205,7 @@ export default {
   'chat.unavailable': 'Ahora no puedes enviar mensajes.',
   'chat.hint-history': 'Quienes se unan más tarde también podrán leerlos.',
   'chat.save': 'Guardar el chat',
+  'chat.saved-partly': 'Pueden faltar mensajes anteriores.',
   'chat.saved-file': 'Archivo: {name}',
   'chat.saved-breakout': 'en una sala de grupo',
   'private.recipient': 'Para',

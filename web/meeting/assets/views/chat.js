@@ -107,7 +107,7 @@ function messageRow({ meeting, panels, privateChat }, message, own) {
   const footer = root.appendChild(own ? create('p', { className: 'small' }) : create('button', { className: 'small', onclick: reply }));
   const update = () => {
     const { delivery } = message;
-    setText(author, t(own ? 'private.to' : 'private.from', { name: displayName(meeting, peer) }));
+    setText(author, t(own ? 'private.to' : 'private.from', { name: privateChat.nameOf(peer) }));
     setText(footer, own ? t(`private.${delivery ?? 'delivered'}`) : t('private.reply'));
     footer.classList.toggle('failed', delivery === 'undelivered' || delivery === 'unconfirmed');
   };

@@ -2,7 +2,6 @@
 
 import { element, field, onSubmit, setOptions, setText } from '../dom.js';
 import { t } from '../i18n.js';
-import { displayName } from './people.js';
 
 /** @param {import('../main.js').Page} page */
 export function composerView({ meeting, panels, privateChat, redraw }) {
@@ -22,6 +21,7 @@ export function composerView({ meeting, panels, privateChat, redraw }) {
     privateChat.choose(listed.find(({ id }) => id === select.value));
     redraw();
   });
+  select.addEventListener('blur', redraw);
   onSubmit('chat-form', () => {
     const text = input.value.trim();
     if (!text || privateChat.to && !canSend()) return;
@@ -42,7 +42,7 @@ export function composerView({ meeting, panels, privateChat, redraw }) {
     if (!canSend()) return t(to ? 'private.unavailable' : 'chat.unavailable');
     if (to) {
       const absent = meeting.count <= meeting.people.length && !meeting.everybody.some(({ id }) => id === to.id);
-      return t(absent ? 'private.absent' : 'private.hint', { name: displayName(meeting, to) });
+      return t(absent ? 'private.absent' : 'private.hint', { name: privateChat.nameOf(to) });
     }
     const audience = t(broadcasts ? 'chat.hint-broadcast' : rooms ? 'chat.hint-room' : 'chat.hint');
     return chatHistory ? `${audience} ${t('chat.hint-history')}` : audience;
@@ -50,10 +50,14 @@ export function composerView({ meeting, panels, privateChat, redraw }) {
 
   function drawRecipients() {
     const { to } = privateChat;
-    listed = meeting.everybody.filter(person => privateChat.reaches(person));
+    if (CSS.supports('selector(:open)') && select.matches(':open')) return; // its rows must not shift under the pointer
+    // In a large meeting the roster lacks most of those who ask questions.
+    const authors = meeting.count > meeting.people.length ? meeting.chat.map(({ from, name }) => ({ id: from, name })) : [];
+    const known = new Map([...meeting.everybody, ...authors].map(person => [person.id, person]));
+    listed = [...known.values()].filter(person => privateChat.reaches(person));
     if (to && !listed.some(({ id }) => id === to.id)) listed.push(to); // else the select would fall back to everybody
     /** @type {[string, string][]} */
-    const options = listed.map(peer => [peer.id, displayName(meeting, peer)]);
+    const options = listed.map(peer => [peer.id, privateChat.nameOf(peer)]);
     setOptions(select, [['', t('private.everybody')], ...options], to?.id ?? '');
     element('chat-recipient').hidden = !to && !meeting.self.canSignal;
   }

@@ -1,8 +1,10 @@
 // Saves the chat as a text file. Such files get passed on, so a private chat has one of its own.
 
 import { field } from '../dom.js';
-import { formatTime, t, translateMark } from '../i18n.js';
+import { formatTime, t } from '../i18n.js';
 import { setIcon } from '../icons.js';
+import { translateMark } from '../language.js';
+import { maxMessages } from '../meeting.js';
 import { save } from './files.js';
 
 /** @param {import('../main.js').Page} page */
@@ -25,7 +27,8 @@ export function saveChatView({ meeting, panels, privateChat }) {
     const { to } = privateChat, sorted = messages().sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
     const title = `${meeting.self.room} - ${to ? t('private.title', { name: to.name }) : t('chat.title')}`;
     const day = new Date(meeting.now - new Date().getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-    save(new Blob([[title, ...sorted.map(entry)].join('\n\n'), '\n']), `${title} ${day}.txt`);
+    const notes = (to ? privateChat.messages : sorted).length < maxMessages ? [] : [t('chat.saved-partly')];
+    save(new Blob([[title, ...notes, ...sorted.map(entry)].join('\n\n'), '\n']), `${title} ${day}.txt`);
   });
 
   return () => {
