@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/process"
 )
@@ -19,6 +20,7 @@ type walkthrough struct {
 	t      *testing.T
 	ctx    context.Context
 	dir    string
+	in     *netns.Namespace // where the commands run; nil: where the test does
 	api    string
 	env    []string
 	page   string
@@ -67,7 +69,11 @@ func (r *walkthrough) says(text string) {
 }
 
 func (r *walkthrough) shell(script string) *exec.Cmd {
-	cmd := exec.CommandContext(r.ctx, "bash", "-ec", script)
+	args := []string{"bash", "-ec", script}
+	if r.in != nil {
+		args = append([]string{"ip", "netns", "exec", r.in.Name()}, args...)
+	}
+	cmd := exec.CommandContext(r.ctx, args[0], args[1:]...)
 	cmd.Dir, cmd.Env = r.dir, append(os.Environ(), r.env...)
 	return cmd
 }
@@ -87,7 +93,7 @@ func (r *walkthrough) run(text string) string {
 func (r *walkthrough) start(name, text string, stdin *os.File) *process.Process {
 	r.t.Helper()
 	return process.Start(r.t, process.Command{Name: name, Path: "bash", Args: []string{"-c", "exec " + r.block(text)},
-		Dir: r.dir, Env: r.env, Stdin: stdin})
+		Dir: r.dir, Env: r.env, In: r.in, Stdin: stdin})
 }
 
 var (
