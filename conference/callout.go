@@ -1,6 +1,8 @@
 package conference
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -84,19 +86,27 @@ func (c *Caller) dial(now time.Time, digit byte) {
 // conference, which has dialled it already.
 const callInviteesDelay = 5 * time.Second
 
-// callInvitees dials the room's list of invitees, but not while a moderator has opened the room early. The lock is held.
+// callInvitees dials the room's list of invitees, once for each occurrence. The lock is held.
 func (c *Conference) callInvitees(r *roster.Roster, now time.Time) {
-	if c.policy.Dial != DialList || c.inviteesCalled || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
+	if c.policy.Dial != DialList || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
 		return
 	}
-	if r.Len() == 0 || now.Sub(c.row.StartedAt) < callInviteesDelay || !r.Scheduled(now) {
+	if !r.Scheduled(now) {
+		c.inviteesCalled, c.wasOutside = false, true
+		return
+	}
+	if c.inviteesCalled || r.Len() == 0 || now.Sub(c.row.StartedAt) < callInviteesDelay {
 		return
 	}
 	c.inviteesCalled = true
-	if c.moved && r.Scheduled(c.row.StartedAt) || c.row.Kind != store.KindMain {
+	if c.moved && !c.wasOutside || c.row.Kind != store.KindMain {
 		return
 	}
 	for _, number := range c.room.Calls {
+		isIn := func(m *roster.Member) bool { return strings.TrimPrefix(m.Caller, "+") == number }
+		if c.wasOutside && slices.ContainsFunc(r.Members(), isIn) {
+			continue
+		}
 		c.host.config.CallOut(CallOut{Room: *c.room, Number: "+" + number})
 	}
 }

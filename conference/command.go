@@ -19,7 +19,7 @@ const (
 	Mute          Verb = "mute"           // Participant, On, Soft
 	MuteAll       Verb = "mute-all"       // On
 	Lock          Verb = "lock"           // On
-	Reschedule    Verb = "reschedule"     // Schedule; On: the room lets conferences run over
+	Reschedule    Verb = "reschedule"     // Schedule, RoomVersion; On: the room lets conferences run over
 	Extend        Verb = "extend"         // Until
 	SetRole       Verb = "role"           // Participant, Role
 	Eject         Verb = "eject"          // Participant; On: also ban it
@@ -65,6 +65,7 @@ type Command struct {
 	Role        store.Role          `json:"Role,omitempty"`
 	Recording   RecordingOptions    `json:"Recording,omitzero"`
 	Schedule    schedule.Schedule   `json:"Schedule,omitzero"`
+	RoomVersion int64               `json:"RoomVersion,omitempty"`
 	Until       time.Time           `json:"Until,omitzero"`
 	Messages    []textlog.Message   `json:"Messages,omitempty"`
 	Signals     []textlog.Signal    `json:"Signals,omitempty"`
@@ -149,6 +150,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == SetCaptions {
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return c.decideCaptions(r, now, k) }, nil
 	}
+	if k.Verb == Reschedule {
+		k.On = k.On && c.host.KeepsTimetables()
+	}
 	return k.decide, nil
 }
 
@@ -186,7 +190,7 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 	case SetLanguage:
 		return r.SetLanguage(now, k.Participant, k.Language, k.On, k.By)
 	case Reschedule:
-		return r.Reschedule(now, k.Schedule, k.On, k.By)
+		return r.Reschedule(now, roster.Settings{Schedule: k.Schedule, RunOver: k.On, Version: k.RoomVersion}, k.By)
 	case Extend:
 		return r.Extend(now, k.Until, k.By)
 	case SetRole:

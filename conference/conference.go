@@ -55,6 +55,7 @@ type Conference struct {
 	watched        bool        // it has been asked for its active speakers
 	homeward       bool        // it is merging into its room's main conference
 	inviteesCalled bool        // the room's list has been dialled
+	wasOutside     bool        // it has run outside the schedule, so the next occurrence has yet to dial that list
 	parting        Parting     // of the party that has ended a bridge
 	displaced      displacement
 	last           lastCaller
@@ -145,7 +146,7 @@ func (c *Conference) start() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.branch.open()
-	r, events := roster.Start(c.row.StartedAt, roster.SettingsOf(*c.room))
+	r, events := roster.Start(c.row.StartedAt, c.settings())
 	c.roster = r
 	c.settle(events)
 }

@@ -14,23 +14,37 @@ const maxSpokenRest = 2 * time.Hour
 // KeepsTimetables reports whether conferences may run outside their schedules. An older node would end one that fails over to it.
 func (h *Host) KeepsTimetables() bool { return h.config.Timetables == nil || h.config.Timetables() }
 
+// settings returns those of the room that the cluster supports.
+func (c *Conference) settings() roster.Settings {
+	s := roster.SettingsOf(*c.room)
+	s.RunOver = s.RunOver && c.host.KeepsTimetables()
+	return s
+}
+
 // timetables answers Query.Timetable. Remote conferences count while this node has callers in them, so a conference is found even while
 // its focus is being replaced.
 func (h *Host) timetables(room store.RoomID) (found []Running) {
-	add := func(b *Branch, v *view) {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if r := v.roster; r.Len() > 0 && !r.Ended() {
+	add := func(r *roster.Roster) {
+		if r != nil && r.Len() > 0 && !r.Ended() {
 			found = append(found, Running{Timetable: r.Timetable()})
 		}
 	}
-	for _, c := range h.Conferences() {
-		if c.row.RoomID == room {
-			add(c.mixing(), c.view)
+	for _, of := range []roomUse{{room, store.KindMain, false}, {room, store.KindLocal, false}, {room, store.KindLocal, true}} {
+		h.mu.Lock()
+		c := h.rooms[of]
+		h.mu.Unlock()
+		if c != nil {
+			c.mu.Lock()
+			if !c.finished {
+				add(c.roster)
+			}
+			c.mu.Unlock()
 		}
 	}
 	for _, f := range h.followed(room) {
-		add(f.branch, f.view)
+		f.branch.mu.Lock()
+		add(f.view.roster)
+		f.branch.mu.Unlock()
 	}
 	return found
 }

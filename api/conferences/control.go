@@ -99,7 +99,7 @@ const rescheduleTimeout = 2 * time.Second
 func (h Control) Reschedule(ctx context.Context, rooms []store.Room) {
 	commands := map[store.RoomID]conference.Command{}
 	for _, r := range rooms {
-		commands[r.ID] = conference.Command{Verb: conference.Reschedule, Schedule: r.Schedule, On: r.RunOver}
+		commands[r.ID] = conference.Command{Verb: conference.Reschedule, Schedule: r.Schedule, RoomVersion: r.Version, On: r.RunOver}
 	}
 	q := conference.Query{Page: store.Page{Limit: math.MaxInt32}}
 	if len(rooms) == 1 {

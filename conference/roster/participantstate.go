@@ -87,10 +87,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	st.AnswerBy = r.AnswerBy(id)
-	st.Timetable = r.Timetable()
-	if r.time.rescheduled {
-		st.Schedule = new(r.settings.Schedule)
-	}
+	st.Timetable, st.Schedule = r.Timetable(), r.time.rescheduled
 	return st, true
 }
 

@@ -57,6 +57,7 @@ type Settings struct {
 	Record          store.RecordMode  `json:"record,omitempty"`
 	Schedule        schedule.Schedule `json:"schedule,omitzero"`
 	RunOver         bool              `json:"runOver,omitempty"`
+	Version         int64             `json:"version,omitempty"`   // of a stored room
 	Pair            bool              `json:"pair,omitempty"`      // a two-party bridge
 	Made            bool              `json:"made,omitempty"`      // created by a customer application
 	OnTheSpot       bool              `json:"onTheSpot,omitempty"` // ad hoc, from live calls: it ends when one caller is left
@@ -67,7 +68,7 @@ type Settings struct {
 func SettingsOf(r Spec) Settings {
 	return Settings{Moderated: r.Moderated, Lobby: r.Lobby, EndGrace: r.EndGrace, LostGrace: r.LostGrace,
 		MaxParticipants: r.MaxParticipants, Music: r.Music, Record: r.Recording.Mode, Schedule: r.Schedule, Pair: r.TwoParty, Made: r.AppControlled,
-		OnTheSpot: r.Opener != "", Languages: r.Interpretation, RunOver: r.RunOver}
+		OnTheSpot: r.Opener != "", Languages: r.Interpretation, RunOver: r.RunOver, Version: r.Version}
 }
 
 // Roster is the state of one conference. Create one with Start or Replay.
@@ -221,6 +222,7 @@ func (r *Roster) apply(e Event) {
 		r.setInLobby(r.Member(e.Participant), false)
 		r.members = slices.DeleteFunc(r.members, func(m *Member) bool { return m.ID == e.Participant })
 		delete(r.byID, e.Participant)
+		r.applyTime(e)
 		r.noteAbsentListeners(e.At)
 	case OwnerChanged:
 		for _, m := range r.members {

@@ -21,6 +21,8 @@ const (
 	aheadTime = time.Minute
 	// offerDelay lets the spoken warning finish before moderators are told how to extend the conference.
 	offerDelay = 4 * time.Second
+	// lobbyGrace is how long a conference runs over for the guests in its lobby, while the others may rejoin.
+	lobbyGrace = time.Minute
 	// wrapUpTime is left to a conference that is running over when its room stops allowing that.
 	wrapUpTime = 5 * time.Minute
 )
@@ -28,11 +30,13 @@ const (
 // timekeeping is the state of a conference's scheduled end.
 type timekeeping struct {
 	Timetable
-	startedAt   time.Time
-	warnedAt    time.Time // of the current end; zero: not yet
-	offered     bool      // an extension, since that warning
-	outside     bool      // it has started outside the schedule, and ends unless a participant brings a timetable
-	rescheduled bool      // the schedule has changed since the start
+	startedAt time.Time
+	lostAt    time.Time // when a member was last lost or moved on; at first the start
+	warnedAt  time.Time // of the current end; zero: not yet
+	offered   bool      // an extension, since that warning
+	outside   bool      // it has started outside the schedule, and ends unless a participant brings a timetable
+	// rescheduled is the schedule if it has changed since the start. All states share it, so that they compare equal.
+	rescheduled *schedule.Schedule
 }
 
 func (k *timekeeping) set(t Timetable) {
@@ -45,7 +49,7 @@ func (k *timekeeping) set(t Timetable) {
 // follow takes the end from the schedule, and reports whether an occurrence is open.
 func (k *timekeeping) follow(s Settings, now time.Time) bool {
 	for _, at := range []time.Time{now, now.Add(aheadTime)} {
-		if t, open := timetableAt(s.Schedule, s.RunOver, at); open {
+		if t, open := timetableAt(s, at); open {
 			k.set(t)
 			return true
 		}
@@ -57,16 +61,18 @@ func (k *timekeeping) follow(s Settings, now time.Time) bool {
 func (r *Roster) applyTime(e Event) {
 	k := &r.time
 	if e.Schedule != nil {
-		r.settings.Schedule, k.rescheduled = *e.Schedule, true
+		r.settings.Schedule, k.rescheduled = *e.Schedule, e.Schedule
 	}
 	switch {
 	case e.Timetable != nil:
 		k.set(*e.Timetable)
 	case e.Kind == Started:
-		k.startedAt = e.At
+		k.startedAt, k.lostAt = e.At, e.At
 		k.outside = !k.follow(r.settings, e.At)
 	case e.Kind == Rescheduled: // of a release without timetables
 		k.follow(r.settings, e.At)
+	case e.Kind == Left && Lost(e.Cause):
+		k.lostAt = e.At
 	case e.Kind == ClosingSoon:
 		k.warnedAt = e.At
 	case e.Kind == ExtensionOffered:
@@ -107,7 +113,7 @@ func (r *Roster) Extend(now, until time.Time, by By) ([]Event, error) {
 		case until.Sub(t.EndsAt()) < time.Millisecond:
 			return nil
 		}
-		next, _ := timetableAt(r.settings.Schedule, t.RunsOver, until)
+		next, _ := timetableAt(r.settings, until)
 		t.ExtendedTo = max(until.UnixMilli(), next.End)
 		s.emit(Event{Kind: Extended, Until: t.EndsAt(), Timetable: &t})
 		return nil
@@ -116,24 +122,24 @@ func (r *Roster) Extend(now, until time.Time, by By) ([]Event, error) {
 
 // Reschedule applies an edit of the room to the conference's end. A conference that is outside the new schedule keeps its end, and an
 // extension stays in force.
-func (r *Roster) Reschedule(now time.Time, to schedule.Schedule, runsOver bool, by By) ([]Event, error) {
+func (r *Roster) Reschedule(now time.Time, to Settings, by By) ([]Event, error) {
 	return r.moderate(now, by, func(s *step) error {
 		was := r.time.Timetable
-		t, found := timetableAt(to, runsOver, now)
+		t, found := timetableAt(to, now)
 		if early := now.UnixMilli() < was.End && !r.Scheduled(now); !found && early {
-			t, found = EarlyTimetable(to, runsOver, now)
+			t, found = EarlyTimetable(to, now)
 		}
 		if !found {
-			t = Timetable{End: was.End, RunsOver: runsOver && was.End != 0}
+			t = Timetable{End: was.End, RunsOver: to.RunOver && was.End != 0}
 		}
-		t.ExtendedTo, t.EditedAt = was.ExtendedTo, was.EditedAt
+		t.ExtendedTo, t.Version = was.ExtendedTo, was.Version
 		if was.RunsOver && !t.RunsOver {
 			t.ExtendedTo = max(t.ExtendedTo, now.Add(wrapUpTime).UnixMilli())
 		}
 		// Later occurrences matter too, because the conference may reach them.
-		if t != was || (found || t.RunsOver || t.ExtendedTo != 0) && !reflect.DeepEqual(to, r.settings.Schedule) {
-			t.EditedAt = max(now.UnixMilli(), was.EditedAt+1)
-			s.emit(Event{Kind: Rescheduled, Schedule: &to, Timetable: &t})
+		if t != was || (found || t.RunsOver || t.ExtendedTo != 0) && !reflect.DeepEqual(to.Schedule, r.settings.Schedule) {
+			t.Version = max(to.Version, was.Version+1) // an older release sends none
+			s.emit(Event{Kind: Rescheduled, Schedule: &to.Schedule, Timetable: &t})
 		}
 		return nil
 	})
@@ -153,9 +159,9 @@ func (r *Roster) Adopt(now time.Time, t Timetable) []Event {
 func (s *step) restoreTime(st ParticipantState) {
 	k := &s.r.time
 	switch merged := k.merge(st.Timetable); {
-	case st.Schedule != nil && st.Timetable.EditedAt > k.EditedAt:
+	case st.Schedule != nil && st.Timetable.Version > k.Version:
 		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule, Timetable: new(merged)})
-	case st.Schedule != nil && !k.rescheduled && k.ExtendedTo == 0: // by way of a release without timetables
+	case st.Schedule != nil && st.Timetable.Version == 0 && k.rescheduled == nil && k.ExtendedTo == 0: // by way of a release without timetables
 		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule})
 	}
 	if merged := k.merge(st.Timetable); merged != k.Timetable {
@@ -166,9 +172,9 @@ func (s *step) restoreTime(st ParticipantState) {
 // timeSummary is the part of Summary that has the scheduled end.
 func (r *Roster) timeSummary(now time.Time) []Event {
 	switch {
-	case r.time.rescheduled:
-		return []Event{{Kind: Rescheduled, At: now, Schedule: new(r.settings.Schedule), Timetable: new(r.time.Timetable)}}
-	case r.time.End != 0:
+	case r.time.rescheduled != nil:
+		return []Event{{Kind: Rescheduled, At: now, Schedule: r.time.rescheduled, Timetable: new(r.time.Timetable)}}
+	case !r.time.outside && (r.time.End != 0 || !r.settings.Schedule.IsZero()):
 		return []Event{{Kind: TimetableSet, At: now, Timetable: new(r.time.Timetable)}}
 	}
 	return nil
@@ -184,6 +190,7 @@ func (s *step) keepTime() {
 	switch end, warning := r.ClosesAt(), r.settings.Schedule.Warning; {
 	case end.IsZero():
 	case !end.After(k.startedAt) && s.now.Sub(k.startedAt) < returnTime: // one who has yet to rejoin may know a later end
+	case k.RunsOver && r.open && s.now.Sub(k.lostAt) < lobbyGrace:
 	case !s.now.Before(end):
 		s.end(store.CauseClosed)
 	case end.Sub(s.now) > warning:
@@ -200,7 +207,7 @@ func (s *step) enterNextOccurrence() {
 	if t.End == 0 || s.now.UnixMilli() < t.End {
 		return
 	}
-	if next, _ := timetableAt(s.r.settings.Schedule, t.RunsOver, s.now); next.End > t.End {
+	if next, _ := timetableAt(s.r.settings, s.now); next.End > t.End {
 		t.End = next.End
 		s.emit(Event{Kind: TimetableSet, Timetable: new(t)})
 	}

@@ -44,11 +44,11 @@ func TestRescheduled(t *testing.T) {
 	r, _ := Start(t0, Settings{Schedule: ofLength(time.Hour)})
 	join(t, r, t0, ann, store.RoleModerator)
 	tick(r, 0, 3400)
-	if events, err := r.Reschedule(at(3400), ofLength(2*time.Hour), false, desk); err != nil || len(events) != 1 {
+	if events, err := r.Reschedule(at(3400), Settings{Schedule: ofLength(2 * time.Hour)}, desk); err != nil || len(events) != 1 {
 		t.Fatalf("%v, %v", events, err)
 	}
 	later := schedule.Schedule{Start: "2027-01-01T10:00", Length: time.Hour}
-	if events, _ := r.Reschedule(at(3401), later, false, desk); len(events) > 0 {
+	if events, _ := r.Reschedule(at(3401), Settings{Schedule: later}, desk); len(events) > 0 {
 		t.Errorf("%v", events)
 	}
 	had, _ := r.StateOf(ann)
@@ -63,7 +63,7 @@ func TestRescheduled(t *testing.T) {
 	}
 	free, _ := Start(t0, Settings{Schedule: ofLength(time.Hour)})
 	join(t, free, t0, ann, store.RoleSpeaker)
-	free.Reschedule(t0, schedule.Schedule{}, false, desk)
+	free.Reschedule(t0, Settings{Schedule: schedule.Schedule{}}, desk)
 	if seen := tick(free, 0, 4000); len(seen) > 0 || !free.EndAt().IsZero() {
 		t.Errorf("without a schedule: %v", seen)
 	}
@@ -111,7 +111,7 @@ func TestExtend(t *testing.T) {
 		}
 	}
 	moved := failOver(t, r, s, 3700)
-	r.Reschedule(at(3700), ofLength(65*time.Minute), false, desk)
+	r.Reschedule(at(3700), Settings{Schedule: ofLength(65 * time.Minute)}, desk)
 	for i, r := range []*Roster{r, moved, failOver(t, r, s, 4000)} {
 		if seen := tick(r, 4000, 5000); seen[ClosingSoon] != 4200 || seen[Ended] != 4500 {
 			t.Errorf("%d: %v", i, seen)
@@ -154,7 +154,7 @@ func TestRunOver(t *testing.T) {
 			t.Errorf("%v", seen)
 		}
 	}
-	r.Reschedule(at(5000), s.Schedule, false, desk)
+	r.Reschedule(at(5000), Settings{Schedule: s.Schedule}, desk)
 	if seen := tick(failOver(t, r, s, 5001), 5001, 6000); seen[Ended] != 5300 {
 		t.Errorf("after the room has stopped running over: %v", seen)
 	}
@@ -170,17 +170,35 @@ func TestRunOver(t *testing.T) {
 
 func TestOpenedEarly(t *testing.T) {
 	s := Settings{Schedule: ofLength(time.Hour)}
-	if _, open := EarlyTimetable(s.Schedule, false, at(-3601)); open {
+	if _, open := EarlyTimetable(s, at(-3601)); open {
 		t.Error("it opens more than an hour early")
 	}
-	early, _ := EarlyTimetable(s.Schedule, false, at(-3600))
+	early, _ := EarlyTimetable(s, at(-3600))
 	r := moderatedSince(t, -3600, s)
 	r.Adopt(at(-3600), early)
 	moved := failOver(t, r, s, -3000)
-	r.Reschedule(at(-3000), ofLength(30*time.Minute), false, desk)
+	r.Reschedule(at(-3000), Settings{Schedule: ofLength(30 * time.Minute)}, desk)
 	for r, want := range map[*Roster]int{moved: 3600, r: 1800} {
 		if seen := tick(r, -3000, 4000); seen[Ended] != want {
 			t.Errorf("%v, want the end at %d", seen, want)
 		}
+	}
+}
+
+// A site that was cut off has missed an edit of the room.
+func TestMergeKeepsTheNewerRoom(t *testing.T) {
+	local := moderatedSince(t, 0, Settings{Schedule: ofLength(time.Hour), Version: 1})
+	local.Reschedule(t0, Settings{Schedule: ofLength(2 * time.Hour), Version: 2}, desk)
+	if main := failOver(t, local, Settings{Version: 3}, 60); !main.ClosesAt().IsZero() {
+		t.Errorf("a room without a schedule closes at %v", main.ClosesAt())
+	}
+}
+
+func TestLobbyRunsOverWhileALostModeratorMayRejoin(t *testing.T) {
+	r := moderatedSince(t, 0, Settings{Schedule: ofLength(time.Hour), RunOver: true, Lobby: true})
+	join(t, r, t0, "guest", store.RoleSpeaker)
+	r.Leave(at(4000), ann, store.CauseLost, By{})
+	if seen := tick(r, 4000, 5000); seen[Ended] != 4060 {
+		t.Errorf("%v", seen)
 	}
 }

@@ -3,8 +3,6 @@ package roster
 import (
 	"cmp"
 	"time"
-
-	"github.com/conclave-voice/conclave/internal/schedule"
 )
 
 const (
@@ -23,26 +21,26 @@ const (
 type Timetable struct {
 	End        int64 `json:"end,omitempty"` // of the occurrence; 0: never
 	ExtendedTo int64 `json:"extendedTo,omitempty"`
-	EditedAt   int64 `json:"editedAt,omitempty"` // when an edit of the room has last changed the timetable
+	Version    int64 `json:"version,omitempty"` // of the room that End and RunsOver come from
 	RunsOver   bool  `json:"runsOver,omitempty"`
 }
 
 // EarlyTimetable returns the timetable of a conference that a moderator opens before the next occurrence, or false if it is too early.
-func EarlyTimetable(s schedule.Schedule, runsOver bool, now time.Time) (Timetable, bool) {
-	next, found := s.Next(now)
+func EarlyTimetable(s Settings, now time.Time) (Timetable, bool) {
+	next, found := s.Schedule.Next(now)
 	if !found || next.Start.Sub(now) > ModeratorLead {
 		return Timetable{}, false
 	}
-	return timetableAt(s, runsOver, next.Start)
+	return timetableAt(s, next.Start)
 }
 
 // timetableAt returns the timetable of the occurrence that is open at a time, or false if none is.
-func timetableAt(s schedule.Schedule, runsOver bool, at time.Time) (Timetable, bool) {
-	end, open := s.Open(at)
+func timetableAt(s Settings, at time.Time) (Timetable, bool) {
+	end, open := s.Schedule.Open(at)
 	if end.IsZero() {
-		return Timetable{}, open
+		return Timetable{Version: s.Version}, open
 	}
-	return Timetable{End: end.UnixMilli(), RunsOver: runsOver}, true
+	return Timetable{End: end.UnixMilli(), Version: s.Version, RunsOver: s.RunOver}, true
 }
 
 // EndsAt returns the end including extensions, or zero if there is none. A conference that runs over outlasts it.
@@ -53,10 +51,10 @@ func (t Timetable) EndsAt() time.Time {
 	return time.UnixMilli(max(t.End, t.ExtendedTo)).UTC()
 }
 
-// merge gives the same result in whatever order participants rejoin: the later edit wins, then the later occurrence. No extension is lost.
+// merge gives the same result in whatever order participants rejoin: the newer room wins, then the later occurrence. No extension is lost.
 func (t Timetable) merge(other Timetable) Timetable {
 	extendedTo := max(t.ExtendedTo, other.ExtendedTo)
-	if order := cmp.Or(cmp.Compare(other.EditedAt, t.EditedAt), cmp.Compare(other.End, t.End)); order > 0 || order == 0 && other.RunsOver {
+	if order := cmp.Or(cmp.Compare(other.Version, t.Version), cmp.Compare(other.End, t.End)); order > 0 || order == 0 && other.RunsOver {
 		t = other
 	}
 	t.ExtendedTo = extendedTo
