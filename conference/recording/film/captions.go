@@ -22,7 +22,7 @@ const (
 
 // cue is a caption, in the film's time.
 type cue struct {
-	start, end time.Duration
+	start, end    time.Duration
 	speaker, text string
 }
 

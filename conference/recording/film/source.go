@@ -31,9 +31,9 @@ type Source struct {
 	// Unfinished counts the segments that are left out because their nodes have not finished them.
 	Unfinished int
 
-	parts  []part
-	length time.Duration
-	cues   []cue
+	parts    []part
+	length   time.Duration
+	cues     []cue
 	language string // of the browser mark
 }
 
@@ -51,8 +51,8 @@ func Load(ctx context.Context, db Store, scope store.Scope, id store.RecordingID
 	}
 	s := Source{Recording: r}
 	if s.language, err = languageOf(ctx, db, r); err != nil {
-return Source{}, err
-}
+		return Source{}, err
+	}
 	slices.SortStableFunc(segments, func(a, b store.RecordingSegment) int { return a.StartedAt.Compare(b.StartedAt) })
 	for _, g := range segments {
 		if g.EndedAt.IsZero() {

@@ -96,6 +96,7 @@ export class Outbox {
  * @param {string} receiver
  */
 function canRepeat({ command, receiver: earlier }, receiver) {
+  if (command.do === 'react') return !earlier; // it would come too late
   if (!earlier || earlier === receiver) return true;
   return command.do === 'chat' ? Boolean(receiver) : !notIdempotent.includes(command.do);
 }

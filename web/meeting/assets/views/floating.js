@@ -105,14 +105,14 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
   };
 }
 
-/** urgentNotice returns the text of the page's first alert, because the user is not looking at the page. */
+/** urgentNotice returns the page's alerts, because the user is not looking at the page. */
 function urgentNotice() {
   const places = ['[role=alertdialog][open] h2', '#waiting', '.notices [role=alert] .notice:not([hidden]) p'];
-  return places.map(place => document.querySelector(place)?.textContent).find(Boolean) ?? '';
+  return [...document.querySelectorAll(places.join())].map(e => e.textContent).join(' ').trim();
 }
 
 class FloatingVideo {
-  /** It has its source in advance, because only a loaded video can float, and only right after a click. */
+  /** It has a still picture in advance, because only a loaded video can float, and only right after a click. */
   #video = create('video', { className: 'hidden', autoplay: true, muted: true, playsInline: true, ariaHidden: 'true' });
   /** @type {PictureInPictureWindow | undefined} */
   #window;
@@ -146,7 +146,8 @@ class FloatingVideo {
   /** @param {Source} [source] */
   draw(source) {
     const wanted = source && document.pictureInPictureEnabled && this.#page.meeting.video?.available;
-    const stream = wanted ? source.stream ?? this.#nameCard(source) : null;
+    if (wanted && !this.height && this.#video.srcObject === this.#cardStream && this.#video.readyState) return;
+    const stream = wanted ? this.height && source.stream || this.#nameCard(source) : null;
     if (this.#video.srcObject === stream) return;
     this.#video.srcObject = stream;
     if (this.height) this.#video.play().catch(() => {}); // autoplay skips an invisible element; the next source may interrupt this

@@ -70,9 +70,10 @@ export function reactionsView(page) {
 function picker({ meeting, toolbar }) {
   /** @param {Name} name */
   async function send(name) {
-    if (!meeting.connected) return toast(t('reactions.offline')); // later it would be a reaction to something else
+    if (!meeting.connected || !meeting.seated) return toast(t('reactions.offline')); // later it would be a reaction to something else
     await meeting.request({ do: 'react', text: name }).catch(({ message: code }) => {
-      if (meeting.entered) toast(code === 'rate-limited' ? t('reactions.busy') : lookUp(`error.${code}`) ?? t('error.failed'));
+      if (!meeting.entered || code === 'unconfirmed') return;
+      toast(code === 'rate-limited' ? t('reactions.busy') : lookUp(`error.${code}`) ?? t('error.failed'));
     });
   }
 
