@@ -13,12 +13,14 @@ import (
 )
 
 func xdrsCommand() *cobra.Command {
-	return group("xdrs", "List and export usage records (xDRs, CDRs)",
-		`A usage record (xDR, the equivalent of a CDR) describes one stay, a participant's billed session:
+	cmd := group("usage-records", "List and export usage records (CDRs)",
+		`A usage record (a CDR; in the API, an xDR) describes one stay, a participant's billed session:
 who, when, how long, where, at what rate, and the charge. Each stay has exactly one.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{listXDRs(c), showXDR(c), exportXDRs(c)}
 		})
+	cmd.Aliases = []string{"xdrs", "cdrs"}
+	return cmd
 }
 
 // usageFlags select usage records.
@@ -95,11 +97,11 @@ Run it every hour, and each record appears exactly once, including records that 
 because a node had lost the database. Corrections go to a separate file: for all.csv,
 all.corrections.csv. The total charged to accounts is the sum of the column amount in the first
 file and the column difference in the second.`,
-		Example: `  conclave xdrs export --from 2026-03-01 --to 2026-04-01 --file march.csv
-  conclave xdrs export --from 2026-03-01 --to 2026-04-01 --file march.csv --resume
-  conclave xdrs export --from 2026-03-01 --to 2026-04-01 --format xlsx --file march.xlsx
-  conclave xdrs export --new --with-user --with-cost --file all.csv
-  conclave xdrs export --account conf1234 --format jsonl | jq .amount`,
+		Example: `  conclave usage-records export --from 2026-03-01 --to 2026-04-01 --file march.csv
+  conclave usage-records export --from 2026-03-01 --to 2026-04-01 --file march.csv --resume
+  conclave usage-records export --from 2026-03-01 --to 2026-04-01 --format xlsx --file march.xlsx
+  conclave usage-records export --new --with-user --with-cost --file all.csv
+  conclave usage-records export --account conf1234 --format jsonl | jq .amount`,
 		RunE: c.run(func(t task) error {
 			q, err := usage.query(t)
 			if err != nil {

@@ -36,7 +36,7 @@ var Applications = Table{
 			Control: Control{Section: "advanced", Label: "Carriers", OperatorOnly: true,
 				Hint: "Those that it may choose for a call, one name in each line."}},
 		{Path: "referNumbers", Kind: Bool,
-			Flag: "refer-numbers", Usage: "allow sip:refer to telephone numbers; the account pays one minute for each",
+			Flag: "refer-numbers", Usage: "allow sip:refer to phone numbers; the account pays one minute for each",
 			Control: Control{Section: "advanced", Label: "May transfer calls to phone numbers by REFER", OperatorOnly: true,
 				Hint: "The account pays one minute for each."}},
 		{Path: "newSecret", Kind: Bool, Flag: "new-secret", EditUsage: "sign its requests with a new secret, and print the secret"},

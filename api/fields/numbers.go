@@ -42,7 +42,7 @@ var Numbers = Table{Name: "numbers", View: v1.AccessNumber{}, Requests: numberRe
 		Control: Control{Section: "redirects", Label: "Trusted hosts",
 			Hint: "Networks and host names that the destination may redirect calls to, one per line."}},
 	{Path: "forwarding.elsewhere", Kind: Bool, Column: "elsewhere",
-		Flag: "elsewhere", Usage: "with --forward: follow redirects to telephone numbers, at the account's cost",
+		Flag: "elsewhere", Usage: "with --forward: follow redirects to phone numbers, at the account's cost",
 		Control: Control{Section: "redirects", Label: "Follow redirects to phone numbers", Hint: "The account pays for these calls."}},
 
 	{Path: "applicationId", Kind: Reference, Column: "application",

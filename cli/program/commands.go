@@ -58,7 +58,7 @@ API, at http://127.0.0.1:8080 or the URL in --api.`,
 
 // versionCommand prints the same as --version.
 func versionCommand() *cobra.Command {
-	return &cobra.Command{Use: "version", Short: "Print this program's version", Args: cobra.NoArgs,
+	return &cobra.Command{Use: "version", Short: "Print Conclave's version", Args: cobra.NoArgs,
 		Run: func(cmd *cobra.Command, _ []string) {
 			fmt.Fprintln(cmd.OutOrStdout(), cmd.Root().Name(), "version", cmd.Root().Version)
 		}}

@@ -24,7 +24,8 @@ func TestAliases(t *testing.T) {
 		}
 		return out.String()
 	}
-	for alias, original := range map[string]string{"version": "--version", "trunks list --help": "carriers list --help"} {
+	for alias, original := range map[string]string{"version": "--version", "trunks list --help": "carriers list --help",
+		"xdrs export --help": "usage-records export --help"} {
 		if got, want := output(alias), output(original); got != want {
 			t.Errorf("conclave %s prints %q, want %q", alias, got, want)
 		}

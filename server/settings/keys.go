@@ -150,7 +150,7 @@ func keys(c *server.Config, l *Log) []key {
 			"stay or call and its duration, instead of the local balances; a request fails over to the next server on timeout. Empty: " +
 			"none"},
 		{sectionMoney, "radius-accounting", &c.Billing.RadiusAccounting,
-			"`HOST:PORT,...` of RADIUS servers that receive accounting for each stay, in addition to the local xDRs. Empty: none"},
+			"`HOST:PORT,...` of RADIUS servers that receive accounting for each stay, in addition to the usage records. Empty: none"},
 		{sectionMoney, "radius-secret-file", &c.Billing.RadiusSecretFile, "`FILE` with the RADIUS shared secret"},
 		{sectionMoney, "radius-identifier", &c.Billing.RadiusIdentifier,
 			"`NAME` of this system towards RADIUS servers (NAS-Identifier); the same at all nodes"},
@@ -211,7 +211,7 @@ func keys(c *server.Config, l *Log) []key {
 			"all SIP users of the cluster, the same on every node; allow 4 for 1,000 users"},
 		{sectionCalls, "digest", &c.Calls.Digest, "`ALGORITHM,...` for digest authentication of SIP users, in the order offered: MD5, " +
 			"SHA-256 or SHA-256,MD5. Some phones fail when they are offered SHA-256, and others support only MD5: test yours first"},
-		{sectionCalls, "country", &c.Calls.Country, "two-letter `COUNTRY`, such as DE or US, of telephone numbers without a country " +
+		{sectionCalls, "country", &c.Calls.Country, "two-letter `COUNTRY`, such as DE or US, of phone numbers without a country " +
 			"code, whether callers send them or users type them; the same at all nodes. Accounts may call it by default. " +
 			"Empty: such numbers are compared digit by digit"},
 		{sectionCalls, "customer-cpu", &c.Media.CustomerCPU, "`PERCENT` of CPU time for each kind of one customer's work, such as its " +
