@@ -36,3 +36,25 @@ func TestExtendByKey(t *testing.T) {
 		t.Errorf("after its end: %+v", found)
 	}
 }
+
+func TestInviteesAreCalledOncePerOccurrence(t *testing.T) {
+	calls := 0
+	h := newHall(t, func(c *Config, r *Spec) {
+		c.CallOut = func(CallOut) { calls++ }
+		r.Calls, r.RunOver = []string{"4989555000"}, true
+		r.Schedule = schedule.Schedule{Start: c.Clock.Now().UTC().Format("2006-01-02T15:04"), Length: time.Hour, Repeat: "FREQ=DAILY"}
+	})
+	c := h.join(store.RoleModerator).seat.Conference()
+	for i, step := range []struct {
+		after time.Duration
+		want  int
+	}{{time.Minute, 1}, {time.Minute, 1}, {23 * time.Hour, 1}, {time.Hour, 2}, {time.Minute, 2}} {
+		h.clock.Advance(step.after)
+		c.tick()
+		c.mu.Lock()
+		if calls != step.want {
+			t.Errorf("step %d: %d calls, want %d", i, calls, step.want)
+		}
+		c.mu.Unlock()
+	}
+}

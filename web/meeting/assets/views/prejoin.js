@@ -77,7 +77,7 @@ export function prejoinView({ room, devices, meeting, redraw }) {
     setText(element('prejoin-title'), document.title);
     setText(element('prejoin-status'), status());
     setText(element('problem'), problem());
-    setText(element('schedule'), scheduleText(room.details));
+    setText(element('schedule'), scheduleText(room.details, ending));
     setText(element('join'), t(hasJoined ? 'prejoin.rejoin' : 'prejoin.join'));
     setText(element('join-hint'), t(devices.muted ? 'prejoin.hint-muted' : 'prejoin.hint'));
     element('join').classList.toggle('main', room.details?.open !== false);
@@ -96,10 +96,14 @@ function drawToggles({ muted, camera: { stream } }) {
   element('preview-camera').classList.toggle('off', !stream);
 }
 
-/** @param {import('../room.js').Details} [details] */
-function scheduleText(details) {
+/**
+ * @param {import('../room.js').Details} [details]
+ * @param {import('../meeting.js').Ending} [ending]
+ */
+function scheduleText(details, ending) {
   if (!details || details.open) return '';
   if (!details.start) return t('prejoin.over');
   const day = formatTime(details.start, { dateStyle: 'full' });
-  return t('prejoin.starts', { day, time: formatTime(details.start, { hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }) });
+  const key = ending?.cause === 'time-up' ? 'prejoin.next' : 'prejoin.starts';
+  return t(key, { day, time: formatTime(details.start, { hour: 'numeric', minute: '2-digit', timeZoneName: 'short' }) });
 }
