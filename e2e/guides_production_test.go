@@ -40,10 +40,11 @@ func TestGuideToProduction(t *testing.T) {
 	r.finish()
 }
 
-// productionGuide follows docs/guides/go-to-production.md at the admin machine, which also has the address of the carrier's gateway.
+// productionGuide follows docs/guides/go-to-production.md at the admin machine, which also routes between the site and the carrier.
 type productionGuide struct {
 	*walkthrough
 	machines []*guideMachine
+	carrier  *netns.Namespace
 }
 
 const (
@@ -67,6 +68,7 @@ func readProductionGuide(t *testing.T) *productionGuide {
 	r := &productionGuide{walkthrough: readPage(t, "../docs/guides/go-to-production.md", "https://"+guidePortal,
 		"meet.example.com", guidePortal, "db.example/conclave?sslmode=verify-full", "/conclave?host="+address.Query().Get("host"),
 		"runuser -u postgres -- psql", "psql '"+database.DSN()+"'",
+		"ROLE conclave", "ROLE site", "OWNER conclave", "OWNER site", "//conclave:", "//site:", // conclave is the test server's superuser
 		"runuser -u conclave -- ", "", "--reuid conclave --regid conclave --init-groups ", "",
 		"-g conclave ", "", "chown -R conclave:", "chown -R root:")}
 	certificate := filepath.Join(r.dir, "tls.crt")
@@ -81,7 +83,12 @@ func readProductionGuide(t *testing.T) *productionGuide {
 	must(t, err)
 	admin := netip.MustParsePrefix("192.0.2.5/24")
 	must(t, r.in.AddBridge(r.ctx, "site", admin))
-	must(t, r.in.IP(r.ctx, "address add "+guideGateway+"/32 dev site"))
+	router := netip.MustParsePrefix("198.51.100.1/24")
+	must(t, r.in.AddBridge(r.ctx, "carrier", router))
+	must(t, r.in.Sysctl("net/ipv4/ip_forward", "1"))
+	r.carrier, err = network.Add(r.ctx, "carrier")
+	must(t, err)
+	must(t, r.in.Attach(r.ctx, "carrier", r.carrier, netip.MustParsePrefix(guideGateway+"/24"), router.Addr()))
 	for i, name := range []string{"m1", "m2", "m3"} {
 		m := &guideMachine{name: name, address: fmt.Sprint("192.0.2.", 10+i), etc: t.TempDir()}
 		m.own = strings.NewReplacer("/etc/conclave", m.etc, "/etc/nftables.conf", m.etc+"/nftables.conf", "/var/lib/conclave", t.TempDir(),
@@ -161,7 +168,7 @@ func (r *productionGuide) checkMonitoring() {
 	r.run("promtool check")
 	r.session("/readyz")
 	const curlTimeout = 28
-	outsider := r.shell("curl --max-time 1 --interface " + guideGateway + " http://192.0.2.10:8081/metrics")
+	outsider := r.shell("ip netns exec " + r.carrier.Name() + " curl --max-time 1 http://192.0.2.10:8081/metrics")
 	if err := outsider.Run(); outsider.ProcessState.ExitCode() != curlTimeout {
 		r.t.Errorf("the firewall should drop an outsider's request for the metrics; curl: %v", err)
 	}
@@ -171,7 +178,7 @@ func (r *productionGuide) proveFailover() {
 	t, ctx, m1 := r.t, r.ctx, r.machines[0]
 	call := func(nth int, code string) *baresip.Phone {
 		r.says("`" + code + "`")
-		p := phone(t, nth, baresip.Options{In: r.in, Local: guideGateway})
+		p := phone(t, nth, baresip.Options{In: r.carrier, Local: guideGateway})
 		must(t, p.Call(ctx, "+4989123456", m1.address+":5060"))
 		must(t, p.SendDigits(ctx, code))
 		return p
