@@ -80,7 +80,7 @@ func TestExtendedMeetingOutlivesItsFocus(t *testing.T) {
 
 	end := w.endIn(30 * time.Second)
 	ann.Shows("The conference ends within a minute.")
-	ann.Click("#end-notice", "Extend by 15 minutes")
+	ann.Click(`div[@id="end-notice"]`, "Extend by 15 minutes")
 	ann.Shows("The conference was extended until")
 	w.closesAt("beta-1", end.Add(15*time.Minute))
 	w.must(phone.Press("#*"))
