@@ -73,6 +73,7 @@ func TestBanOutlivesItsFocus(t *testing.T) {
 	}
 	w.do(survivor, "conferences", "unban", room, bannedNumber)
 	w.hangUp(joinAsBanned(w, survivor, code, stays), stays)
+	w.must(w.process(focus).Restart(w.ctx))
 	w.over()
 }
 
