@@ -45,7 +45,7 @@ func writeTo(b *browser.Browser, name string) {
 }
 
 func hasDraft(b *browser.Browser, text string) {
-	b.Holds(fmt.Sprintf("document.querySelector('#chat-text').value === %q", text))
+	b.Holds(fmt.Sprintf("document.querySelector('#chat-text').value.trim() === %q", text))
 }
 
 func TestAPrivateMessageStaysPrivate(t *testing.T) {
@@ -84,13 +84,13 @@ func TestAPrivateMessageStaysPrivate(t *testing.T) {
 	ann.Click("main", "Send")
 	ann.Shows("Not delivered")
 	ann.Type("#chat-text", "secret 5")
-	ann.Click("main", "Save this private chat")
+	activate(ann, "#chat-save")
 	ann.Holds("/Ben.*\\n +secret 2.*Not delivered\\n +secret 4/s.test(window.saved)")
 	writeTo(ann, "Everybody")
 	hasDraft(ann, "")
 	ann.Type("#chat-text", "for all\r")
 	hasChat(ann, "secret 1", "secret 2", "secret 3", "secret 4", "for all")
-	ann.Click("main", "Save the chat")
+	activate(ann, "#chat-save")
 	ann.Holds("saved.includes('for all') && !saved.includes('secret')")
 	eve.Holds("received.includes('for all') && !/secret[ .]/.test(received)")
 }
@@ -102,7 +102,7 @@ func TestEarlierChatAndPrivateMessagesOutliveTheFocus(t *testing.T) {
 	ctx := within(t, 6*time.Minute)
 	c := startCluster(t, ctx, []string{"a1", "a2", "edge"}, []string{"b1"})
 	edge := c.nodes["edge"]
-	command(t, ctx, edge, "rooms", "set", "Weekly", "--chat-history")
+	command(t, ctx, edge, "rooms", "edit", "Weekly", "--chat-history")
 	host := openPageClient(t, linkTo(t, ctx, edge, "Weekly"))
 	host.Evaluate("join('host', '7654321')")
 	host.Holds("host.self.canChat")
