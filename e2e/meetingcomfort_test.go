@@ -53,7 +53,7 @@ func TestMutedHintAndWakeLock(t *testing.T) {
 	b.Click("main", "Mute")
 	b.Shows("Are you speaking?")
 	b.Holds("connections.flatMap(c => c.getSenders()).every(sender => !sender.track?.enabled)")
-	b.Click("main", "Unmute me")
+	b.Click("div[@id='muted-hint']", "Unmute me")
 	b.Hides("Unmute")
 	b.Click("main", "Mute")
 	b.Click("main", "Leave")
@@ -66,9 +66,10 @@ func TestPictureInPicture(t *testing.T) {
 	n := startNode(t, ctx)
 	ann := joinWithCamera(t, ctx, n, 0, "Ann", browser.Red, "--role", "host")
 	ben := joinBy(browser.Speaking(t, tone.Caller(1)), linkTo(t, ctx, n, "Demo room", "--name", "Ben"))
+	const receives = "document.querySelector('.tile:not([data-self]) video')?.videoWidth > 0"
 	playsWhileHidden := func(video string) {
 		t.Helper()
-		ben.Sees(browser.Red)
+		ben.Holds(receives)
 		ben.Click("main", "More")
 		ben.Click("main", "Picture-in-picture")
 		ben.Holds("Boolean(" + video + ")")
@@ -93,7 +94,7 @@ func TestPictureInPicture(t *testing.T) {
 	ben.OnLoad("delete Document.prototype.pictureInPictureEnabled") // as in Firefox on Android
 	ben.Reload()
 	ben.Click("main", "Join")
-	ben.Sees(browser.Red)
+	ben.Holds(receives)
 	ben.Holds("document.querySelector('#float').hidden")
 }
 
