@@ -18,6 +18,7 @@ export function aloneView({ meeting, redraw }) {
   element('alone-stay').addEventListener('click', stay);
   element('alone-leave').addEventListener('click', () => meeting.leave());
   dialog.addEventListener('cancel', stay); // somebody is there to press Escape
+  dialog.addEventListener('keydown', ({ key }) => key === '1' && stay()); // as the spoken question says
   meeting.on('failed', command => {
     if (command.do !== 'stay') return;
     answered = undefined;
