@@ -84,11 +84,11 @@ func readProductionGuide(t *testing.T) *productionGuide {
 	admin := netip.MustParsePrefix("192.0.2.5/24")
 	must(t, r.in.AddBridge(r.ctx, "site", admin))
 	router := netip.MustParsePrefix("198.51.100.1/24")
-	must(t, r.in.AddBridge(r.ctx, "carrier", router))
+	must(t, r.in.AddBridge(r.ctx, "wan", router))
 	must(t, r.in.Sysctl("net/ipv4/ip_forward", "1"))
 	r.carrier, err = network.Add(r.ctx, "carrier")
 	must(t, err)
-	must(t, r.in.Attach(r.ctx, "carrier", r.carrier, netip.MustParsePrefix(guideGateway+"/24"), router.Addr()))
+	must(t, r.in.Attach(r.ctx, "wan", r.carrier, netip.MustParsePrefix(guideGateway+"/24"), router.Addr()))
 	for i, name := range []string{"m1", "m2", "m3"} {
 		m := &guideMachine{name: name, address: fmt.Sprint("192.0.2.", 10+i), etc: t.TempDir()}
 		m.own = strings.NewReplacer("/etc/conclave", m.etc, "/etc/nftables.conf", m.etc+"/nftables.conf", "/var/lib/conclave", t.TempDir(),
