@@ -42,7 +42,7 @@ export function composerView({ meeting, panels, privateChat, redraw }) {
     if (!canSend()) return t(to ? 'private.unavailable' : 'chat.unavailable');
     if (to) {
       const absent = meeting.count <= meeting.people.length && !meeting.everybody.some(({ id }) => id === to.id);
-      return t(absent ? 'private.absent' : 'private.hint', { name: privateChat.nameOf(to) });
+      return t(absent ? 'private.absent' : 'private.hint', { name: to.name });
     }
     const audience = t(broadcasts ? 'chat.hint-broadcast' : rooms ? 'chat.hint-room' : 'chat.hint');
     return chatHistory ? `${audience} ${t('chat.hint-history')}` : audience;
