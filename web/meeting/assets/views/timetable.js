@@ -24,7 +24,7 @@ export function timetableView({ meeting }) {
     const { endsAt = '', noticeSeconds = 0, runsOver, moderator } = meeting.self;
     const closes = Boolean(endsAt) && !runsOver, soon = closes && rest() <= 1000 * noticeSeconds;
     const time = endsAt && timeOfDay(endsAt, rest()), notice = element('end-notice');
-    if (closes && Date.parse(endsAt) > Date.parse(shownEnd)) toast(t('end.extended', { time }));
+    if (closes && !soon && Date.parse(endsAt) > Date.parse(shownEnd)) toast(t('end.extended', { time }));
     shownEnd = endsAt;
 
     const plan = !runsOver ? 'end.at' : rest() > 0 ? 'end.planned' : 'end.running-over';
