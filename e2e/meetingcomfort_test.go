@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -105,12 +106,13 @@ func TestReactionsOutliveTheFocus(t *testing.T) {
 	ctx := within(t, 6*time.Minute)
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
 	c.call(2, "a1")
-	await(t, ctx, "a conference at a1", func() ([]conference, bool) {
+	focus := await(t, ctx, "a conference", func() ([]conference, bool) {
 		list := c.open("a1")
-		return list, len(list) == 1 && list[0].Focus.Node == "a1"
-	})
-	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes["a2"], "Weekly", "--role", "host", "--name", "Ann"))
-	ben := joinBy(browser.Speaking(t, tone.Caller(1)), linkTo(t, ctx, c.nodes["a3"], "Weekly", "--name", "Ben"))
+		return list, len(list) == 1
+	})[0].Focus.Node
+	others := slices.DeleteFunc([]string{"a1", "a2", "a3"}, func(name string) bool { return name == focus })
+	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes[others[0]], "Weekly", "--role", "host", "--name", "Ann"))
+	ben := joinBy(browser.Speaking(t, tone.Caller(1)), linkTo(t, ctx, c.nodes[others[1]], "Weekly", "--name", "Ben"))
 	ben.Shows("React")
 	chooseValue(ben, "#language", "es")
 	ben.Holds(`Boolean(document.querySelector('.tile[data-name^=Ann] [aria-label="En un navegador"]:not([hidden])'))`)
@@ -122,10 +124,10 @@ func TestReactionsOutliveTheFocus(t *testing.T) {
 		ben.Hides(emoji)
 	}
 	react("👏", "Aplausos")
-	c.nodes["a1"].Kill9()
+	c.nodes[focus].Kill9()
 	await(t, ctx, "another focus", func() ([]conference, bool) {
-		list := c.open("a2")
-		return list, len(list) == 1 && list[0].Focus.Node != "a1"
+		list := c.open(others[0])
+		return list, len(list) == 1 && list[0].Focus.Node != focus
 	})
 	react("👍", "Pulgar arriba")
 }
