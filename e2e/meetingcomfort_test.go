@@ -114,6 +114,8 @@ func TestReactionsOutliveTheFocus(t *testing.T) {
 	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes[others[0]], "Weekly", "--role", "host", "--name", "Ann"))
 	ben := joinBy(browser.Speaking(t, tone.Caller(1)), linkTo(t, ctx, c.nodes[others[1]], "Weekly", "--name", "Ben"))
 	ben.Shows("React")
+	ben.Click("main", "More")
+	ben.Click("main", "Settings")
 	chooseValue(ben, "#language", "es")
 	ben.Holds(`Boolean(document.querySelector('.tile[data-name^=Ann] [aria-label="En un navegador"]:not([hidden])'))`)
 	react := func(emoji, words string) {

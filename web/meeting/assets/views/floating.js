@@ -2,7 +2,7 @@
 //
 // Chromium and Firefox on a desktop can put a document there. Safari, and Chromium on Android, can only float a video.
 
-import { create, setText } from '../dom.js';
+import { create, element, setText } from '../dom.js';
 import { language, t } from '../i18n.js';
 import { setIcon } from '../icons.js';
 import { displayName } from './people.js';
@@ -79,8 +79,9 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
     return { button: create('button', { id, className: 'icon', onclick: () => original.click() }), state };
   });
   inner.addEventListener('click', () => document.querySelector('dialog[open]') && window.focus()); // the page has a question
+  const stay = create('button', { className: 'main', onclick: () => element('alone-stay').click() });
   const title = create('h1', { className: 'hidden' });
-  scene.append(title, create('div', { role: 'status' }, recording, notice));
+  scene.append(title, create('div', { role: 'status' }, recording, notice, stay));
   inner.head.append(...[...document.querySelectorAll('style')].map(style => style.cloneNode(true)));
   inner.body.append(create('main', { className: 'floating' }, scene, ...controls.map(c => c.button)));
   inner.documentElement.className = document.documentElement.className;
@@ -95,6 +96,8 @@ function fillWindow({ document: inner }, { meeting, toolbar }) {
     setText(recording, t('status.recording'));
     recording.hidden = !meeting.self.recording;
     setText(notice, urgentNotice());
+    setText(stay, t('alone.stay'));
+    stay.hidden = !element('alone').hasAttribute('open');
     for (const { button, state } of controls) {
       const { icon, label, hidden = false, active = false, off = false } = state();
       setIcon(button, icon, label);
