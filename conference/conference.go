@@ -302,6 +302,7 @@ func (c *Conference) finish(reason string) {
 	c.transfer.stopRinging()
 	reason = cmp.Or(c.why, reason)
 	at := c.host.config.Clock.Now().UTC()
+	c.keepExtension(at)
 	c.branch.drop()
 	_ = c.contain(func() { c.stopSegment(store.RecordingMoved) }) // else it has been stopped
 	c.writeEnd(at, reason)

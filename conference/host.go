@@ -99,6 +99,7 @@ type Host struct {
 	recordings sync.WaitGroup // segments that are being written
 	notifying  tasks          // roster updates to other nodes
 	recents    sync.Map       // by store.RecordingID: the *Branch that buffers its last seconds
+	extensions extensions
 	open       context.Context
 	shut       context.CancelFunc
 

@@ -1,6 +1,8 @@
 package conference
 
 import (
+	"maps"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -46,7 +48,43 @@ func (h *Host) timetables(room store.RoomID) (found []Running) {
 		add(f.view.roster)
 		f.branch.mu.Unlock()
 	}
+	if t := h.extensions.of(room, h.config.Clock.Now()); t.End != 0 {
+		found = append(found, Running{Timetable: t})
+	}
 	return found
+}
+
+// extensions has the timetables of extended conferences that everybody has left, so that people can return until the extended end.
+type extensions struct {
+	mu     sync.Mutex
+	byRoom map[store.RoomID]roster.Timetable
+}
+
+func (e *extensions) of(room store.RoomID, now time.Time) roster.Timetable {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if t := e.byRoom[room]; t.EndsAt().After(now) {
+		return t
+	}
+	return roster.Timetable{}
+}
+
+// keepExtension remembers the extension of a finished conference, unless it was ended or has moved. The lock is held.
+func (c *Conference) keepExtension(now time.Time) {
+	if c.roster == nil || c.roster.Timetable().ExtendedTo == 0 {
+		return
+	}
+	e := &c.host.extensions
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	maps.DeleteFunc(e.byRoom, func(room store.RoomID, t roster.Timetable) bool { return room == c.room.ID || !t.EndsAt().After(now) })
+	if c.roster.Ended() || !c.leaveBy.IsZero() {
+		return
+	}
+	if e.byRoom == nil {
+		e.byRoom = map[store.RoomID]roster.Timetable{}
+	}
+	e.byRoom[c.room.ID] = c.roster.Timetable()
 }
 
 // extendKey is Caller.act for the key that extends the conference. The command names the new end, so two moderators who press at once

@@ -1,11 +1,13 @@
 package e2e
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
@@ -65,8 +67,27 @@ func TestOpenEarlyAndExtend(t *testing.T) {
 	w.heard(guest, false, "key-extend")
 	command(t, ctx, n, "conferences", "extend", "Round", "--by", "1h")
 	want := `"closesAt": "` + startIn(79*time.Minute)
-	await(t, ctx, want, func() (string, bool) {
+	isExtended := func() (string, bool) {
 		shown := command(t, ctx, n, "conferences", "show", "Round", "-o", "json")
 		return shown, strings.Contains(shown, want)
-	})
+	}
+	await(t, ctx, want, isExtended)
+
+	awaitRunning := func(count int) {
+		await(t, ctx, fmt.Sprint(count, " conferences run"), func() (running []v1.Conference, _ bool) {
+			must(t, n.Read(ctx, &running, "conferences", "list"))
+			return running, len(running) == count
+		})
+	}
+	must(t, guest.Hangup(ctx))
+	for _, start := range []time.Duration{-56 * time.Minute, -2 * time.Hour} {
+		t.Logf("the extension outlasts an empty room, %v after the start", -start)
+		command(t, ctx, n, "rooms", "edit", "Round", "--start", startIn(start))
+		must(t, host.Hangup(ctx))
+		awaitRunning(0)
+		dialIn(t, ctx, n, host, "555222#")
+		entered(t, ctx, n, 1)
+		awaitRunning(1)
+		await(t, ctx, want, isExtended)
+	}
 }

@@ -145,9 +145,9 @@ func (r *Roster) Reschedule(now time.Time, to Settings, by By) ([]Event, error) 
 	})
 }
 
-// Adopt takes over the timetable by which a new participant was admitted outside the schedule, unless the conference has one.
+// Adopt merges the timetable by which a new participant was admitted, unless the conference has that of another occurrence.
 func (r *Roster) Adopt(now time.Time, t Timetable) []Event {
-	if !r.time.outside {
+	if t.End == 0 || !r.time.outside && t.End != r.time.End {
 		return nil
 	}
 	s := r.step(now, By{})

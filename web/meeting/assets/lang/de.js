@@ -9,7 +9,7 @@ export default {
   'prejoin.hint': 'Ihr Mikrofon ist beim Beitritt eingeschaltet.',
   'prejoin.hint-muted': 'Sie treten stummgeschaltet bei.',
   'prejoin.permission': 'Warten auf das Mikrofon…',
-  'prejoin.starts': 'Die Konferenz beginnt am {day} um {time}.',
+  'prejoin.starts': 'Die Konferenz beginnt am {day} um {time}. Moderatoren können sie eine Stunde früher öffnen.',
   'prejoin.next': 'Die nächste Konferenz beginnt am {day} um {time}.',
   'prejoin.over': 'In diesem Raum finden keine Konferenzen mehr statt.',
   'prejoin.left': 'Sie haben die Konferenz verlassen.',

@@ -9,7 +9,7 @@ export default {
   'prejoin.hint': 'You will join with your microphone on.',
   'prejoin.hint-muted': 'You will join muted.',
   'prejoin.permission': 'Waiting for the microphone…',
-  'prejoin.starts': 'The conference starts on {day} at {time}.',
+  'prejoin.starts': 'The conference starts on {day} at {time}. A moderator can open it an hour earlier.',
   'prejoin.next': 'The next conference starts on {day} at {time}.',
   'prejoin.over': 'This room has no more conferences.',
   'prejoin.left': 'You have left.',

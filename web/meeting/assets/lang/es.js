@@ -9,7 +9,7 @@ export default {
   'prejoin.hint': 'Entrarás con el micrófono activado.',
   'prejoin.hint-muted': 'Entrarás con el micrófono silenciado.',
   'prejoin.permission': 'Esperando el micrófono…',
-  'prejoin.starts': 'La conferencia empieza el {day}, {time}.',
+  'prejoin.starts': 'La conferencia empieza el {day}, {time}. Un moderador puede abrirla una hora antes.',
   'prejoin.next': 'La próxima conferencia empieza el {day}, {time}.',
   'prejoin.over': 'Esta sala no tiene más conferencias.',
   'prejoin.left': 'Has salido.',
