@@ -75,6 +75,7 @@ func TestChatFilesFollowTheRulesOfTheChat(t *testing.T) {
 	const markup = "<img src=x>.html"
 	dropFile(ben, markup, 1000)
 	ann.Shows(markup)
+	ben.Holds("meeting.chat.length === 1")
 	command(t, ctx, n, "conferences", "breakout", "Jury", "1", "--distribute")
 	ben.Holds("meeting.self.breakoutRoom === 1")
 	downloadsFile(ben, markup, 1000)

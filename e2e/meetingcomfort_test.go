@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -106,11 +105,7 @@ func TestReactionsOutliveTheFocus(t *testing.T) {
 	ctx := within(t, 6*time.Minute)
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
 	c.call(2, "a1")
-	focus := await(t, ctx, "a conference", func() ([]conference, bool) {
-		list := c.open("a1")
-		return list, len(list) == 1
-	})[0].Focus.Node
-	others := slices.DeleteFunc([]string{"a1", "a2", "a3"}, func(name string) bool { return name == focus })
+	focus, others := c.focus("a1", "a1", "a2", "a3")
 	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes[others[0]], "Weekly", "--role", "host", "--name", "Ann"))
 	ben := joinBy(browser.Speaking(t, tone.Caller(1)), linkTo(t, ctx, c.nodes[others[1]], "Weekly", "--name", "Ben"))
 	ben.Shows("React")

@@ -35,13 +35,10 @@ func TestMeetingStateOutlivesTheFocus(t *testing.T) {
 	ctx := within(t, 6*time.Minute)
 	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
 	c.call(2, "a1")
-	await(t, ctx, "a conference at a1", func() ([]conference, bool) {
-		list := c.open("a1")
-		return list, len(list) == 1 && list[0].Focus.Node == "a1"
-	})
-	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes["a2"], "Weekly", "--role", "host", "--name", "Ann"))
+	focus, others := c.focus("a1", "a1", "a2", "a3")
+	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, c.nodes[others[0]], "Weekly", "--role", "host", "--name", "Ann"))
 	ann.Click("main", "People")
-	link := linkTo(t, ctx, c.nodes["a3"], "Weekly", "--name", "Ben")
+	link := linkTo(t, ctx, c.nodes[others[1]], "Weekly", "--name", "Ben")
 	ben := joinBy(browser.Speaking(t, tone.Caller(1)), link)
 	ben.Click("main", "Raise hand")
 	showsHands(ann, "1 Ben")
@@ -55,7 +52,7 @@ func TestMeetingStateOutlivesTheFocus(t *testing.T) {
 	ann.Evaluate(slowNetwork)
 	ann.Shows("Weak connection", "weak connection")
 
-	c.nodes["a1"].Kill9()
+	c.nodes[focus].Kill9()
 	ben.Reload()
 	ben.Click("main", "People")
 	ben.Shows("Ann", "weak connection", "Moderation", "Unmute")
