@@ -85,6 +85,7 @@ func TestOpenEarlyAndExtend(t *testing.T) {
 		command(t, ctx, n, "rooms", "edit", "Round", "--start", startIn(start))
 		must(t, host.Hangup(ctx))
 		awaitRunning(0)
+		host = silent(t, "host")
 		dialIn(t, ctx, n, host, "555222#")
 		entered(t, ctx, n, 1)
 		awaitRunning(1)
