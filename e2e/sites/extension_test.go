@@ -43,15 +43,15 @@ func (w *world) turnedAway(at, code string) {
 }
 
 // billed checks the one record of a caller against the caller's own clock. The lab charges 0.05 a minute: the first one whole, then by the
-// second.
+// second, rounded to four decimal places.
 func (w *world) billed(caller string, least, most time.Duration) {
 	w.Helper()
 	const of = " FROM xdr WHERE service = 'conferencing' AND caller LIKE $1"
 	records := w.count("SELECT count(*)"+of, caller)
 	seconds, amount := w.count("SELECT duration_s"+of, caller), w.count("SELECT amount"+of, caller)
-	took, price := time.Duration(seconds)*time.Second, 50_000*max(seconds, 60)/60
+	took, price := time.Duration(seconds)*time.Second, (500*max(seconds, 60)+30)/60*100
 	w.Logf("%s: %v for %d millionths; by its own clock %v to %v", caller, took, amount, least, most)
-	if records != 1 || took < least-time.Second || took > most+time.Second || amount < price || amount > price+1 {
+	if records != 1 || took < least-time.Second || took > most+time.Second || amount != price {
 		w.Errorf("%s: %d records, want one for %d millionths", caller, records, price)
 	}
 }
