@@ -302,7 +302,6 @@ func (c *Conference) finish(reason string) {
 	c.transfer.stopRinging()
 	reason = cmp.Or(c.why, reason)
 	at := c.host.config.Clock.Now().UTC()
-	c.keepExtension(at)
 	c.branch.drop()
 	_ = c.contain(func() { c.stopSegment(store.RecordingMoved) }) // else it has been stopped
 	c.writeEnd(at, reason)
@@ -396,6 +395,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 			}
 		case roster.Ended:
 			c.cancelInvitees(e.Cause)
+			c.keepExtension(e.At, e.Cause)
 			for _, s := range c.seats {
 				if s.leave(e.Cause) {
 					gone = append(gone, s)

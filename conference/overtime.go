@@ -69,16 +69,16 @@ func (e *extensions) of(room store.RoomID, now time.Time) roster.Timetable {
 	return roster.Timetable{}
 }
 
-// keepExtension remembers the extension of a finished conference, unless it was ended or has moved. The lock is held.
-func (c *Conference) keepExtension(now time.Time) {
-	if c.roster == nil || c.roster.Timetable().ExtendedTo == 0 {
+// keepExtension remembers the extension at the end of a conference, unless that was ended on purpose or has moved. The lock is held.
+func (c *Conference) keepExtension(now time.Time, cause store.ReleaseCause) {
+	if c.roster.Timetable().ExtendedTo == 0 {
 		return
 	}
 	e := &c.host.extensions
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	maps.DeleteFunc(e.byRoom, func(room store.RoomID, t roster.Timetable) bool { return room == c.room.ID || !t.EndsAt().After(now) })
-	if c.roster.Ended() || !c.leaveBy.IsZero() {
+	if cause == store.CauseEnded || cause == store.CauseMoved {
 		return
 	}
 	if e.byRoom == nil {

@@ -80,9 +80,13 @@ func TestOpenEarlyAndExtend(t *testing.T) {
 		})
 	}
 	must(t, guest.Hangup(ctx))
-	for _, start := range []time.Duration{-56 * time.Minute, -2 * time.Hour} {
-		t.Logf("the extension outlasts an empty room, %v after the start", -start)
-		command(t, ctx, n, "rooms", "edit", "Round", "--start", startIn(start))
+	for _, afterEnd := range []bool{false, true} {
+		t.Logf("the extension outlasts an empty room; after the scheduled end: %t", afterEnd)
+		if afterEnd {
+			end := time.Now().Add(5 * time.Second).Truncate(time.Second)
+			command(t, ctx, n, "rooms", "edit", "Round", "--length", (end.Sub(minute) + 56*time.Minute).String())
+			await(t, ctx, "the scheduled end", func() (time.Time, bool) { return end, time.Now().After(end) })
+		}
 		must(t, host.Hangup(ctx))
 		awaitRunning(0)
 		host = silent(t, "host")
