@@ -5,8 +5,13 @@ import { employeePage } from './employee.js';
 export const every = 0;
 
 /** @param {string[]} rest */
-export function load(...rest) {
-  location.replace('#' + (rest[0] === 'show' ? employeePage(rest[1]) : rest.at(-1) === 'new' ? '/employees/new' : '/employees'));
-}
+export const load = (...rest) => rest[0] === 'show' ? employeePage(rest[1]) : rest.at(-1) === 'new' ? '/employees/new' : '/employees';
 
-export const draw = () => [];
+/**
+ * draw redirects, because load may run for the role of the tab's previous user.
+ * @param {string} page
+ */
+export function draw(page) {
+  location.replace('#' + page);
+  return [];
+}
