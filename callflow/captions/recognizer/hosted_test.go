@@ -64,6 +64,7 @@ func TestHostedServer(t *testing.T) {
 			{"text": "Thanks for watching.", "no_speech_prob": %v, "avg_logprob": %v}]}`, noSpeech, logProb)}
 	}
 	const v, j = "verbose_json", "json"
+	afterAll := t.Cleanup // a server that closes also closes the default transport's connections to the others
 	for name, c := range map[string]struct {
 		responses   []response
 		hasFallback bool
@@ -92,7 +93,7 @@ func TestHostedServer(t *testing.T) {
 				w.WriteHeader(next.status)
 				fmt.Fprint(w, next.body)
 			}))
-			defer server.Close()
+			afterAll(server.Close)
 			text, err := post(t.Context(), server.URL, c.hasFallback)
 			if text != c.want && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("%q, %v; want %q", text, err, c.want)
