@@ -50,6 +50,7 @@ type handset struct {
 	progress  []int  // the provisional responses that it has got
 	sdpAddr   netip.AddrPort
 	requests  []string // see noteRequest
+	ownCallID string
 }
 
 // handset starts a handset that sends a tone. Unless pretended is 0, it advertises that RTP port.

@@ -114,11 +114,18 @@ func TestOwnershipTranscripts(t *testing.T) {
 	}
 }
 
-var requestCSeq = regexp.MustCompile(`(?s)^(INVITE|OPTIONS|BYE) .*\r\nCSeq: (\d+)`)
+var (
+	requestCSeq  = regexp.MustCompile(`(?s)^(INVITE|OPTIONS|BYE) .*\r\nCSeq: (\d+)`)
+	callIDHeader = regexp.MustCompile(`\r\nCall-ID: .*`)
+)
 
-// noteRequest ignores repetitions. The lock is held.
-func (h *handset) noteRequest(raw []byte) {
-	if m := requestCSeq.FindSubmatch(raw); m != nil {
+// noteRequest ignores repetitions, and the requests of other calls, as from a test that has had the same port. The lock is held.
+func (h *handset) noteRequest(sent bool, raw []byte) {
+	switch m, callID := requestCSeq.FindSubmatch(raw), string(callIDHeader.Find(raw)); {
+	case m == nil:
+	case sent:
+		h.ownCallID = callID
+	case callID == h.ownCallID:
 		cseq, _ := strconv.Atoi(string(m[2]))
 		if line := fmt.Sprintf("%s %d", m[1], cseq/1024); !slices.Contains(h.requests, line) {
 			h.requests = append(h.requests, line)

@@ -24,9 +24,7 @@ var (
 func (h *handset) observe(sent bool, _ netip.AddrPort, raw []byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !sent {
-		h.noteRequest(raw)
-	}
+	h.noteRequest(sent, raw)
 	if m := assertedUser.FindSubmatch(raw); m != nil && !sent {
 		h.connected = string(m[1])
 	}
