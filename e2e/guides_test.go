@@ -78,6 +78,7 @@ func TestGuidesToCarrierAndCompany(t *testing.T) {
 	must(t, gateway.Hears(ctx, 700, 200*time.Millisecond))
 	must(t, alice.Hangup(ctx))
 	r.session("accounts ledger")
+	r.session("numbers add")
 	r.session("people add")
 	r.finish()
 
