@@ -17,7 +17,7 @@ CREATE TABLE customer (
     id TEXT NOT NULL PRIMARY KEY,
     name TEXT NOT NULL UNIQUE CHECK (name <> ''),
     created_at INTEGER NOT NULL
-, removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '', blocked_by TEXT NOT NULL DEFAULT '') STRICT;
+, removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '', blocked_by TEXT NOT NULL DEFAULT '', sip_domain TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE TABLE tariff (
     id TEXT NOT NULL PRIMARY KEY,
@@ -87,7 +87,7 @@ CREATE TABLE sip_user (
     username TEXT NOT NULL,
     account_id TEXT NOT NULL REFERENCES account (id),
     ha1_md5 TEXT NOT NULL,
-    ha1_sha256 TEXT NOT NULL, calls_out INTEGER NOT NULL DEFAULT 0, name TEXT NOT NULL DEFAULT '', number TEXT NOT NULL DEFAULT '', id TEXT NOT NULL DEFAULT '', extension TEXT NOT NULL DEFAULT '', extension_owner TEXT NOT NULL DEFAULT '', pickup_group TEXT NOT NULL DEFAULT '', voice_mail TEXT NOT NULL DEFAULT '', email TEXT NOT NULL DEFAULT '',
+    ha1_sha256 TEXT NOT NULL, calls_out INTEGER NOT NULL DEFAULT 0, name TEXT NOT NULL DEFAULT '', number TEXT NOT NULL DEFAULT '', id TEXT NOT NULL DEFAULT '', extension TEXT NOT NULL DEFAULT '', extension_owner TEXT NOT NULL DEFAULT '', pickup_group TEXT NOT NULL DEFAULT '', voice_mail TEXT NOT NULL DEFAULT '', email TEXT NOT NULL DEFAULT '', pbx INTEGER NOT NULL DEFAULT 0, pbx_host TEXT NOT NULL DEFAULT '', pbx_port INTEGER NOT NULL DEFAULT 0, pbx_transport TEXT NOT NULL DEFAULT '', pbx_second_host TEXT NOT NULL DEFAULT '', pbx_second_port INTEGER NOT NULL DEFAULT 0, pbx_second_transport TEXT NOT NULL DEFAULT '', pbx_trust_udp INTEGER NOT NULL DEFAULT 0, pbx_channels INTEGER NOT NULL DEFAULT 0, pbx_fallback TEXT NOT NULL DEFAULT '', devices TEXT NOT NULL DEFAULT '', record_calls TEXT NOT NULL DEFAULT '',
     PRIMARY KEY (realm, username)
 ) STRICT;
 
@@ -134,7 +134,7 @@ CREATE TABLE room (
     language TEXT NOT NULL,
     version INTEGER NOT NULL CHECK (version >= 1),
     created_at INTEGER NOT NULL,
-    updated_at INTEGER NOT NULL, record_mode TEXT NOT NULL DEFAULT '', record_format TEXT NOT NULL DEFAULT '', record_tracks INTEGER NOT NULL DEFAULT 0 CHECK (record_tracks IN (0, 1)), record_silent INTEGER NOT NULL DEFAULT 0 CHECK (record_silent IN (0, 1)), record_retention INTEGER NOT NULL DEFAULT 0 CHECK (record_retention >= 0), calls TEXT NOT NULL DEFAULT '', call_back INTEGER NOT NULL DEFAULT 0, schedule TEXT NOT NULL DEFAULT '', after_cut TEXT NOT NULL DEFAULT '', video INTEGER NOT NULL DEFAULT 0, max_video_senders INTEGER NOT NULL DEFAULT 0, lobby INTEGER NOT NULL DEFAULT 0, interpretation TEXT NOT NULL DEFAULT '', captions TEXT NOT NULL DEFAULT '',
+    updated_at INTEGER NOT NULL, record_mode TEXT NOT NULL DEFAULT '', record_format TEXT NOT NULL DEFAULT '', record_tracks INTEGER NOT NULL DEFAULT 0 CHECK (record_tracks IN (0, 1)), record_silent INTEGER NOT NULL DEFAULT 0 CHECK (record_silent IN (0, 1)), record_retention INTEGER NOT NULL DEFAULT 0 CHECK (record_retention >= 0), calls TEXT NOT NULL DEFAULT '', call_back INTEGER NOT NULL DEFAULT 0, schedule TEXT NOT NULL DEFAULT '', after_cut TEXT NOT NULL DEFAULT '', video INTEGER NOT NULL DEFAULT 0, max_video_senders INTEGER NOT NULL DEFAULT 0, lobby INTEGER NOT NULL DEFAULT 0, interpretation TEXT NOT NULL DEFAULT '', captions TEXT NOT NULL DEFAULT '', run_over INTEGER NOT NULL DEFAULT 0, alone_timeout_us INTEGER NOT NULL DEFAULT 0, chat_history INTEGER NOT NULL DEFAULT 0,
     CHECK (host_code <> guest_code),
     FOREIGN KEY (account_id, customer_id) REFERENCES account (id, customer_id),
     FOREIGN KEY (code_space, host_code) REFERENCES room_code (code_space, code),
@@ -172,7 +172,7 @@ CREATE TABLE node_run (
     site TEXT NOT NULL,
     started_at INTEGER NOT NULL,
     heartbeat_at INTEGER NOT NULL,
-    stopped_at INTEGER NOT NULL, heartbeat_steady INTEGER NOT NULL DEFAULT 0, lost_at INTEGER NOT NULL DEFAULT 0,
+    stopped_at INTEGER NOT NULL, heartbeat_steady INTEGER NOT NULL DEFAULT 0, lost_at INTEGER NOT NULL DEFAULT 0, protocol_level INTEGER NOT NULL DEFAULT 0,
     PRIMARY KEY (node, incarnation)
 ) STRICT;
 
@@ -189,7 +189,7 @@ CREATE TABLE conference (
     epoch INTEGER NOT NULL CHECK (epoch >= 0),
     started_at INTEGER NOT NULL,
     ended_at INTEGER NOT NULL,
-    end_reason TEXT NOT NULL,
+    end_reason TEXT NOT NULL, two_party INTEGER NOT NULL DEFAULT 0,
     FOREIGN KEY (account_id, customer_id) REFERENCES account (id, customer_id)
 ) STRICT;
 
@@ -297,7 +297,7 @@ CREATE TABLE call (
     ended_at INTEGER NOT NULL,
     sip_status INTEGER NOT NULL,
     cause TEXT NOT NULL
-, q850 INTEGER NOT NULL DEFAULT 0, concealed INTEGER NOT NULL DEFAULT 0, guest INTEGER NOT NULL DEFAULT 0, user_key TEXT NOT NULL DEFAULT '') STRICT;
+, q850 INTEGER NOT NULL DEFAULT 0, concealed INTEGER NOT NULL DEFAULT 0, guest INTEGER NOT NULL DEFAULT 0, user_key TEXT NOT NULL DEFAULT '', trace TEXT NOT NULL DEFAULT '', root_id TEXT NOT NULL DEFAULT '', from_carrier INTEGER NOT NULL DEFAULT 0, handler TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE INDEX call_open ON call (node) WHERE ended_at = 0;
 
@@ -343,7 +343,7 @@ CREATE TABLE recording (
     reason TEXT NOT NULL,
     removed_at INTEGER NOT NULL,
     removed_by TEXT NOT NULL
-) STRICT;
+, root_id TEXT NOT NULL DEFAULT '', first_user TEXT NOT NULL DEFAULT '', second_user TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE INDEX recording_customer ON recording (customer_id, id);
 
@@ -555,7 +555,7 @@ CREATE TABLE carrier (
     codecs TEXT NOT NULL,
     tariff_id TEXT REFERENCES tariff (id),
     off INTEGER NOT NULL CHECK (off IN (0, 1))
-, registers INTEGER NOT NULL DEFAULT 0, at_once INTEGER NOT NULL DEFAULT 0, per_second INTEGER NOT NULL DEFAULT 0, transport_override TEXT NOT NULL DEFAULT '', from_domain TEXT NOT NULL DEFAULT '', from_user TEXT NOT NULL DEFAULT '', identity_header TEXT NOT NULL DEFAULT '', privacy TEXT NOT NULL DEFAULT '', proxy TEXT NOT NULL DEFAULT '', login_name TEXT NOT NULL DEFAULT '', headers TEXT NOT NULL DEFAULT '', redirects TEXT NOT NULL DEFAULT '', redirect_hosts TEXT NOT NULL DEFAULT '', srtp TEXT NOT NULL DEFAULT '', tls_name TEXT NOT NULL DEFAULT '', tls_wildcard INTEGER NOT NULL DEFAULT 0, tls_ca TEXT NOT NULL DEFAULT '') STRICT;
+, registers INTEGER NOT NULL DEFAULT 0, at_once INTEGER NOT NULL DEFAULT 0, per_second INTEGER NOT NULL DEFAULT 0, transport_override TEXT NOT NULL DEFAULT '', from_domain TEXT NOT NULL DEFAULT '', from_user TEXT NOT NULL DEFAULT '', identity_header TEXT NOT NULL DEFAULT '', privacy TEXT NOT NULL DEFAULT '', proxy TEXT NOT NULL DEFAULT '', login_name TEXT NOT NULL DEFAULT '', headers TEXT NOT NULL DEFAULT '', redirects TEXT NOT NULL DEFAULT '', redirect_hosts TEXT NOT NULL DEFAULT '', srtp TEXT NOT NULL DEFAULT '', tls_name TEXT NOT NULL DEFAULT '', tls_wildcard INTEGER NOT NULL DEFAULT 0, tls_ca TEXT NOT NULL DEFAULT '', forwarded_caller_id TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE TABLE route (
     id TEXT NOT NULL PRIMARY KEY,
@@ -565,7 +565,7 @@ CREATE TABLE route (
     weight INTEGER NOT NULL CHECK (weight > 0),
     part TEXT NOT NULL,
     zone TEXT NOT NULL
-, kind TEXT NOT NULL DEFAULT '', country TEXT NOT NULL DEFAULT '', pidf_lo INTEGER NOT NULL DEFAULT 0) STRICT;
+, kind TEXT NOT NULL DEFAULT '', country TEXT NOT NULL DEFAULT '', pidf_lo INTEGER NOT NULL DEFAULT 0, location_ids INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE INDEX route_carrier ON route (carrier_id);
 
@@ -735,7 +735,7 @@ CREATE TABLE journal_checkpoint (
     journal TEXT NOT NULL,
     reached INTEGER NOT NULL,
     at INTEGER NOT NULL,
-    server_run TEXT NOT NULL,
+    server_run TEXT NOT NULL, gap_until INTEGER NOT NULL DEFAULT 0,
     PRIMARY KEY (node, journal)
 ) STRICT;
 
@@ -909,7 +909,7 @@ CREATE TABLE retention (
     voice_mail INTEGER NOT NULL,
     unauthorized INTEGER NOT NULL,
     max_unauthorized INTEGER NOT NULL
-) STRICT;
+, protection INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE TABLE pruning (
     id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
@@ -939,7 +939,7 @@ CREATE TABLE erasure (
     node TEXT NOT NULL,
     version INTEGER NOT NULL,
     body TEXT NOT NULL
-) STRICT;
+, deferred_under TEXT NOT NULL DEFAULT '', review_at INTEGER NOT NULL DEFAULT 0, complete_version INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE INDEX erasure_requester ON erasure (requester, id);
 
@@ -993,8 +993,58 @@ CREATE TABLE push_gateway (
     secret TEXT NOT NULL
 ) STRICT;
 
+CREATE TABLE legal_hold (
+    id TEXT NOT NULL PRIMARY KEY,
+    customer_id TEXT NOT NULL,
+    notations TEXT NOT NULL,
+    reason TEXT NOT NULL,
+    created_at INTEGER NOT NULL
+) STRICT;
+
+CREATE INDEX erasure_deferred ON erasure (deferred_under, review_at) WHERE deferred_under <> '';
+
+CREATE INDEX erasure_incomplete ON erasure (id) WHERE dry_run = 0 AND complete_version <> version;
+
+CREATE INDEX call_root ON call (root_id) WHERE root_id <> '';
+
+CREATE INDEX call_sip_id ON call (substr(sip_call_id, 1, 100));
+
+CREATE INDEX call_step_key ON call_step (detail) WHERE step = 'search-key';
+
+CREATE UNIQUE INDEX customer_sip_domain ON customer (sip_domain) WHERE sip_domain <> '';
+
+CREATE INDEX sip_user_pbx_host ON sip_user (pbx_host) WHERE pbx_host <> '';
+
+CREATE INDEX sip_user_pbx_second_host ON sip_user (pbx_second_host) WHERE pbx_second_host <> '';
+
+CREATE INDEX conference_without_calls ON conference (customer_id, id) WHERE two_party = 0;
+
+CREATE INDEX recording_root ON recording (root_id) WHERE root_id <> '';
+
+CREATE TABLE contact (
+    id TEXT NOT NULL PRIMARY KEY,
+    customer_id TEXT NOT NULL REFERENCES customer (id),
+    name TEXT NOT NULL,
+    company TEXT NOT NULL,
+    number TEXT NOT NULL,
+    mobile TEXT NOT NULL,
+    UNIQUE (customer_id, name, company)
+) STRICT;
+
+CREATE INDEX contact_number ON contact (customer_id, number);
+
+CREATE INDEX contact_mobile ON contact (customer_id, mobile);
+
+CREATE TABLE blocked_caller (
+    id TEXT NOT NULL PRIMARY KEY,
+    customer_id TEXT NOT NULL REFERENCES customer (id),
+    number TEXT NOT NULL,
+    note TEXT NOT NULL,
+    UNIQUE (customer_id, number)
+) STRICT;
+
 INSERT INTO goose_db_version (version_id, is_applied) SELECT value, 1 FROM json_each(
-'[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33,34,35,36,37,38,39,40,41,42,43,44,45,46,47,48,49,50,51,52,53,54,55,56,57,58,59,60,61,62,63,64,65,66,67,68,69]');
+'[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33,34,35,36,37,38,39,40,41,42,43,44,45,46,47,48,49,50,51,52,53,54,55,56,57,58,59,60,61,62,63,64,65,66,67,68,69,70,71,72,73,74,75,76,77,78,79,80,81,82,83,84]');
 
 INSERT INTO database_identity (id, origin, generation, server) SELECT 1, CAST(MIN(tstamp) AS TEXT), 0, '' FROM goose_db_version;
 
