@@ -27,9 +27,7 @@ func TestGuideToProduction(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	tools.Need(t, tools.Nftables, tools.Promtool)
-	if err := netns.Check(); err != nil {
-		t.Skip(err)
-	}
+	tools.NeedNamespaces(t)
 	r := readProductionGuide(t)
 	r.installNodes()
 	r.startSite()
