@@ -26,6 +26,9 @@ const minAnswerTime, maxAnswerTime = 20 * time.Second, 2 * time.Minute
 // maxBusyTime is how long a hold or speech can defer the question. The speaker may be a radio.
 const maxBusyTime = time.Hour
 
+// maxPartitionTime is how long partitions can defer it. A lost site looks like a partition, and may stay away for days.
+const maxPartitionTime = time.Hour
+
 // stayKey is the key that the question names. Any other key is an answer too, and keeps its usual meaning.
 const stayKey = '1'
 
@@ -39,6 +42,7 @@ type loneWatch struct {
 	who         store.ParticipantID // empty while nobody is alone
 	since       time.Time
 	busyAt      time.Time // when it was last on hold, or spoke to a machine
+	cutAt       time.Time // when the first partition began since it has been alone, or has last answered; zero: none has
 	doubtLogged bool
 	asked       int           // how often the open question has been put
 	querying    bool          // for calls that ring
@@ -82,12 +86,15 @@ func (w *loneWatch) observe(c *Conference, now time.Time) (events []roster.Event
 	w.noteNodes(c)
 	r, timeout := c.roster, c.room.AloneTimeout
 	m := r.Lone()
-	if m == nil || len(c.seats) > r.Len() || !c.leaveBy.IsZero() || w.inDoubt(c) { // a further seat is that of a caller who is joining
+	if m == nil || len(c.seats) > r.Len() || !c.leaveBy.IsZero() { // a further seat is that of a caller who is joining
 		return w.restart(r, now, ""), false
 	}
 	until, seat := r.AnswerBy(m.ID), c.seats[m.ID]
 	switch {
 	case m.ID != w.who, w.asked > 0 && until.IsZero():
+		w.cutAt = time.Time{}
+		return w.restart(r, now, m.ID), false
+	case w.inDoubt(c, now):
 		return w.restart(r, now, m.ID), false
 	case seat != nil && seat.status.Lost: // it cannot answer, and is asked when it is back
 		w.asked = 0
@@ -137,7 +144,7 @@ func (w *loneWatch) noteNodes(c *Conference) {
 }
 
 // inDoubt reports whether the other participants may be beyond a partition, or the question might not arrive.
-func (w *loneWatch) inDoubt(c *Conference) bool {
+func (w *loneWatch) inDoubt(c *Conference, now time.Time) bool {
 	h, around := c.host, c.host.config.Surroundings
 	if around == nil {
 		return false
@@ -155,6 +162,10 @@ func (w *loneWatch) inDoubt(c *Conference) bool {
 		w.unheard = 0
 	}
 	partition, oldNode := w.unheard >= cutProbes || around.Partitioned(), !around.PassesQuestions()
+	if partition && w.cutAt.IsZero() {
+		w.cutAt = now
+	}
+	partition = partition && now.Sub(w.cutAt) < maxPartitionTime
 	if (partition || oldNode) && !w.doubtLogged {
 		h.config.Logger.Info("not asking the last participant whether to stay",
 			"conference", c.ID(), "room", c.room.ID, "partition", partition, "old_node", oldNode)

@@ -140,6 +140,26 @@ func TestAloneStartsAgainAfterADoubt(t *testing.T) {
 	}
 }
 
+// A site that is lost, or whose link keeps failing, must not keep a forgotten call for ever.
+func TestAloneInAPartitionWithoutEnd(t *testing.T) {
+	withLoner(t, store.Room{}, func(t *testing.T, l *loner) {
+		l.partitioned.Store(true)
+		l.after(maxPartitionTime, false)
+		l.isAskedInTime()
+		l.press("1")
+		l.after(maxPartitionTime/2, false)
+		l.partitioned.Store(false)
+		l.after(aloneTimeout/2, false)
+		l.partitioned.Store(true)
+		l.after(maxPartitionTime/2-aloneTimeout/2-4*housekeeping, false)
+		l.isAskedInTime()
+		l.after(maxAnswerTime-15*time.Second, true)
+		if r := l.released(t); r.Cause != store.CauseAlone {
+			t.Errorf("%+v", r)
+		}
+	})
+}
+
 func TestAloneWhileACallRings(t *testing.T) {
 	withLoner(t, store.Room{}, func(_ *testing.T, l *loner) {
 		l.ringing.Store(true)

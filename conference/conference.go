@@ -388,6 +388,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 	})
 	for _, e := range events {
 		c.carryRecording(e)
+		c.saveExtension(e)
 		switch e.Kind {
 		case roster.Left:
 			if s := c.seats[e.Participant]; s != nil && s.leave(e.Cause) {
@@ -395,7 +396,6 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 			}
 		case roster.Ended:
 			c.cancelInvitees(e.Cause)
-			c.keepExtension(e.At, e.Cause)
 			for _, s := range c.seats {
 				if s.leave(e.Cause) {
 					gone = append(gone, s)

@@ -78,6 +78,8 @@ type Config struct {
 	Timetables func() bool
 	// GuestRestrictions does the same for bans and restricted screen sharing.
 	GuestRestrictions func() bool
+	// Extensions may be nil. An extension then ends with its conference.
+	Extensions Extensions
 	// CaptionsMissed is called when a room that always has captions gets none for lack of a recognizer. It may be nil.
 	CaptionsMissed func()
 	// CallOut starts a dial-out, and must not block. If it is nil, dial-out is unavailable.
@@ -99,7 +101,6 @@ type Host struct {
 	recordings sync.WaitGroup // segments that are being written
 	notifying  tasks          // roster updates to other nodes
 	recents    sync.Map       // by store.RecordingID: the *Branch that buffers its last seconds
-	extensions extensions
 	open       context.Context
 	shut       context.CancelFunc
 

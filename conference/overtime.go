@@ -1,8 +1,6 @@
 package conference
 
 import (
-	"maps"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -48,43 +46,7 @@ func (h *Host) timetables(room store.RoomID) (found []Running) {
 		add(f.view.roster)
 		f.branch.mu.Unlock()
 	}
-	if t := h.extensions.of(room, h.config.Clock.Now()); t.End != 0 {
-		found = append(found, Running{Timetable: t})
-	}
 	return found
-}
-
-// extensions has the timetables of extended conferences that everybody has left, so that people can return until the extended end.
-type extensions struct {
-	mu     sync.Mutex
-	byRoom map[store.RoomID]roster.Timetable
-}
-
-func (e *extensions) of(room store.RoomID, now time.Time) roster.Timetable {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if t := e.byRoom[room]; t.EndsAt().After(now) {
-		return t
-	}
-	return roster.Timetable{}
-}
-
-// keepExtension remembers the extension at the end of a conference, unless that was ended on purpose or has moved. The lock is held.
-func (c *Conference) keepExtension(now time.Time, cause store.ReleaseCause) {
-	if c.roster.Timetable().ExtendedTo == 0 {
-		return
-	}
-	e := &c.host.extensions
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	maps.DeleteFunc(e.byRoom, func(room store.RoomID, t roster.Timetable) bool { return room == c.room.ID || !t.EndsAt().After(now) })
-	if cause == store.CauseEnded || cause == store.CauseMoved {
-		return
-	}
-	if e.byRoom == nil {
-		e.byRoom = map[store.RoomID]roster.Timetable{}
-	}
-	e.byRoom[c.room.ID] = c.roster.Timetable()
 }
 
 // extendKey is Caller.act for the key that extends the conference. The command names the new end, so two moderators who press at once

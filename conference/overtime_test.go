@@ -1,9 +1,11 @@
 package conference
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -34,6 +36,48 @@ func TestExtendByKey(t *testing.T) {
 	first.press("##")
 	if found := running(); len(found) > 0 {
 		t.Errorf("after its end: %+v", found)
+	}
+}
+
+// storedExtension is the Extensions of a single room.
+type storedExtension struct{ atomic.Value }
+
+func (s *storedExtension) Get(*store.Room) roster.Timetable {
+	t, _ := s.Load().(roster.Timetable)
+	return t
+}
+
+func (s *storedExtension) Set(_ *store.Room, t roster.Timetable) error {
+	s.Store(t)
+	return nil
+}
+
+func TestAnotherFocusHasTheExtension(t *testing.T) {
+	var stored storedExtension
+	focusWith := func(length time.Duration) *hall {
+		return newHall(t, func(c *Config, r *Spec) {
+			c.Extensions = &stored
+			r.Schedule = schedule.Schedule{Start: c.Clock.Now().UTC().Format("2006-01-02T15:04"), Length: length}
+		})
+	}
+	first := focusWith(time.Hour)
+	first.join(store.RoleModerator).press("#*")
+	first.host.Flush(t.Context())
+
+	for _, length := range []time.Duration{time.Hour, 50 * time.Minute} {
+		h := focusWith(length)
+		h.join(store.RoleSpeaker)
+		h.host.Flush(t.Context())
+		if got := h.host.timetables(h.room.ID)[0].Timetable.EndsAt().Sub(h.clock.Now()); got != time.Hour+roster.ExtensionStep {
+			t.Errorf("in a room of %v, the next conference lasts %v", length, got)
+		}
+	}
+
+	last := focusWith(time.Hour)
+	last.join(store.RoleModerator).press("##")
+	last.host.Flush(t.Context())
+	if got := last.host.Extension(&last.room.Room); got.End != 0 {
+		t.Errorf("after the moderator has ended the conference: %+v", got)
 	}
 }
 

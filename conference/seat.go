@@ -159,8 +159,8 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	}
 	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
 	if err == nil {
-		kept := s.conference.host.extensions.of(s.conference.room.ID, now)
-		events = append(events, r.Adopt(now, cmp.Or(s.timetable, kept))...)
+		events = append(events, r.Adopt(now, s.timetable)...)
+		events = append(events, s.conference.restoreExtension(r, now)...)
 	}
 	if err == nil && s.muted {
 		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // allowed for any member

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -19,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/office/websession"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/server/office"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -40,6 +42,8 @@ func (n *Node) openConferences(ctx context.Context) (err error) {
 		Closed:   func(c store.Conference) { n.locator.Release(c.RoomID, c.Epoch) },
 		CallOut:  func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
 		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
+
+		Extensions: focus.Extensions{State: func() *officestate.State { return n.office.State }},
 	}
 	if n.cluster != nil {
 		hosting.Voices, hosting.Notify, hosting.Relays = n.audio.Links, n.cluster.Foci().Notify, n.config.Role == "edge"

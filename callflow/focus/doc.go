@@ -9,5 +9,6 @@
 //	protocol.go      the messages between ingress and focus
 //	service.go       the RPCs about a caller; reservations.go has those about its seat
 //	participant.go   the call from the ingress
+//	opening.go       who may join outside the schedule; extensions.go stores extended ends
 //	evacuator.go     moves conferences off a node that drains or stops
 package focus

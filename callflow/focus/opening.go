@@ -35,18 +35,26 @@ func (s *Service) Opening(room *store.Room, role store.Role) (_ roster.Timetable
 			return t, true
 		}
 	}
-	t := s.runningTimetable(room.ID)
+	t := s.runningTimetable(room)
 	return t, t.End != 0
 }
 
 // RunsLate reports whether a room's conference is still running although its occurrence was to end by a given time. It asks all nodes.
-func (s *Service) RunsLate(room store.RoomID, by time.Time) bool {
+func (s *Service) RunsLate(room *store.Room, by time.Time) bool {
 	t := s.runningTimetable(room)
 	return t.End != 0 && t.End <= by.UnixMilli()
 }
 
-// runningTimetable returns the timetable of the room's conference, or zero if none runs. Simultaneous callers share one query.
-func (s *Service) runningTimetable(room store.RoomID) roster.Timetable {
+// runningTimetable returns the timetable of the room's conference, or zero if none runs or is extended.
+func (s *Service) runningTimetable(room *store.Room) roster.Timetable {
+	if t := s.config.Host.Extension(room); t.End != 0 {
+		return t
+	}
+	return s.findTimetable(room.ID)
+}
+
+// findTimetable looks for the room's conference at all nodes. Simultaneous callers share one query.
+func (s *Service) findTimetable(room store.RoomID) roster.Timetable {
 	if t, _ := s.timetableAt(context.Background(), s.node.Place, room); t.End != 0 || s.config.Peers == nil {
 		return t
 	}

@@ -43,3 +43,28 @@ func TestAloneThroughACut(t *testing.T) {
 		})
 	}
 }
+
+// The focus dies while its last participant, at another site, is being asked. The new focus asks again, and releases it.
+func TestAloneThroughAFailover(t *testing.T) {
+	testenv.Long(t)
+	w := newMeetingWorld(t, 3, 1)
+	w.do("alpha-1", "rooms", "edit", "Room "+code, "--alone", "8s")
+	w.awaitReplica("beta-1")
+	questions := func() int { return w.count("SELECT COUNT(*) FROM conference_event WHERE kind = 'stay-asked'") }
+	last := w.call("beta-1")
+	focus := w.theOne("beta-1").Focus.Node
+	w.until("the last caller is asked", func() bool { return questions() > 0 })
+	w.process(focus).Kill()
+	w.until("another node is the focus", func() bool { return w.theOne("beta-1").Focus.Node != focus })
+	w.stillConnected(last)
+	before := questions()
+	w.until("the new focus asks", func() bool { return questions() > before })
+	w.must(last.Press("1"))
+	w.until("it has answered", func() bool { return w.count("SELECT COUNT(*) FROM conference_event WHERE kind = 'stay-confirmed'") == 1 })
+	answered := time.Now()
+	w.untilAtMost(time.Minute, "it is released", func() bool { return w.count("SELECT COUNT(*) FROM call WHERE cause = 'alone'") == 1 })
+	released := time.Now()
+	w.must(w.process(focus).Restart(w.ctx))
+	w.over()
+	w.billed("beta-1", answered.Sub(last.Answered()), released.Sub(last.Answered()))
+}

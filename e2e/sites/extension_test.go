@@ -111,6 +111,35 @@ func TestExtendedMeetingOutlivesItsFocus(t *testing.T) {
 	w.billed(survivors[1], leaving.Sub(lateIn), left.Sub(late.Answered()))
 }
 
+// Everybody leaves an extended meeting, and its focus dies. People return before and after the scheduled end, at another site.
+func TestExtensionOutlivesItsConference(t *testing.T) {
+	testenv.Long(t)
+	w := newMeetingWorld(t, 3, 1)
+	w.endIn(time.Hour)
+	w.awaitReplica("beta-1")
+	first := w.call("beta-1")
+	focus := w.theOne("beta-1").Focus.Node
+	end := w.endIn(40 * time.Second)
+	w.do("beta-1", "conferences", "extend", "Room "+code, "--by", "20m")
+	w.closesAt("beta-1", end.Add(20*time.Minute))
+	w.hangUp(first)
+	w.wantKinds()
+	w.process(focus).Kill()
+
+	early := w.call("beta-1")
+	w.closesAt("beta-1", end.Add(20*time.Minute))
+	w.hangUp(early)
+	w.pass(time.Until(end) + 2*time.Second)
+	w.must(w.process(focus).Restart(w.ctx))
+	late, later := w.call(focus), w.call("beta-1")
+	w.hear(late, later)
+	w.closesAt("beta-1", end.Add(20*time.Minute))
+	w.do("beta-1", "conferences", "end", "Room "+code)
+	w.wantKinds()
+	w.turnedAway("beta-1", code)
+	w.over()
+}
+
 // After its scheduled end, a meeting takes latecomers at another site, also in that site's local conference, and merges again.
 func TestMeetingRunsOverThroughAPartition(t *testing.T) {
 	testenv.Long(t)

@@ -58,6 +58,7 @@ var tables = []table{
 	{"emergency-call", "", nil},
 	{"sign-out", "", nil},
 	{"night-key", "", nil},
+	{"conference-extension", "", nil},
 	{"queue-login", Settings, nil},
 }
 

@@ -34,7 +34,7 @@ type Catalogue interface {
 // Conferences knows which rooms are open outside their schedules. See focus.Service.
 type Conferences interface {
 	Opening(room *store.Room, role store.Role) (_ roster.Timetable, open bool)
-	RunsLate(room store.RoomID, by time.Time) bool
+	RunsLate(room *store.Room, by time.Time) bool
 }
 
 // Prejoin tells the meeting page about a room before it calls: name, start time and dial-in numbers.

@@ -55,7 +55,7 @@ func (f *fixture) Opening(room *store.Room, role store.Role) (roster.Timetable, 
 	return roster.Timetable{}, open || f.late
 }
 
-func (f *fixture) RunsLate(store.RoomID, time.Time) bool { return f.late }
+func (f *fixture) RunsLate(*store.Room, time.Time) bool { return f.late }
 
 func (f *fixture) ListCallRules(context.Context) ([]store.CallRule, error) { return f.rules, nil }
 

@@ -81,9 +81,9 @@ func (k Keys) Verify(room store.Room, token string, now time.Time) (Join, error)
 }
 
 // Admit is Verify that honours Join.Overtime. runsLate is focus.Service.RunsLate.
-func (k Keys) Admit(room store.Room, token string, now time.Time, runsLate func(store.RoomID, time.Time) bool) (Join, error) {
+func (k Keys) Admit(room store.Room, token string, now time.Time, runsLate func(*store.Room, time.Time) bool) (Join, error) {
 	link, err := k.Verify(room, token, now)
-	if errors.Is(err, ErrExpired) && link.Overtime && runsLate(room.ID, link.Until) {
+	if errors.Is(err, ErrExpired) && link.Overtime && runsLate(&room, link.Until) {
 		return link, nil
 	}
 	return link, err
