@@ -32,6 +32,11 @@ func (s *Store) Revisions(node string) Revisions { return Revisions{s, node} }
 // Record has all further changes recorded, except those within Once.
 func (v Revisions) Record(r Recorder) { v.s.recorder.Store(&r) }
 
+// advanceRevisionNumber draws numbers until the sequence has reached $1. A setval could set it back: it writes regardless of what other
+// transactions have drawn since it has read the sequence, and they take no lock. Drawn numbers stay drawn after a timeout.
+const advanceRevisionNumber = `SELECT MAX(nextval('revision_number'))
+	FROM generate_series(1, (SELECT CAST($1 AS BIGINT) - last_value + CASE WHEN is_called THEN 0 ELSE 1 END FROM revision_number))`
+
 // Missing returns those revisions that the node should replay. All that are made afterwards get higher numbers.
 func (v Revisions) Missing(ctx context.Context, list []revision.Header) (missing []revision.Header, err error) {
 	ids, highest := make([]revision.ID, len(list)), int64(0)
@@ -42,7 +47,7 @@ func (v Revisions) Missing(ctx context.Context, list []revision.Header) (missing
 	err = v.s.pipelined(ctx, "look for lost configuration changes", func(r runner) error {
 		p := v.s.newPipeline()
 		if p.remote {
-			p.exec("SELECT setval('revision_number', $1) FROM revision_number WHERE last_value <= $1", highest)
+			p.exec(advanceRevisionNumber, highest)
 		}
 		queryAmong(p, func(r scanner) error {
 			var id revision.ID

@@ -170,6 +170,28 @@ func (r rewound) hasLimits(credit money.Amount, blocked bool) {
 	}
 }
 
+// Nodes with shorter and longer histories look for lost changes, while others are being made.
+func TestRevisionNumbersNeverGoBack(t *testing.T) {
+	s := openMigrated(t, onPostgreSQL.Copy(t))
+	var drawn sync.Map
+	var nodes sync.WaitGroup
+	for node := range int64(4) {
+		nodes.Go(func() {
+			var number int64
+			for range 50 {
+				lost := revision.Header{ID: "lost", Number: number + 1 + 3*node}
+				_, err := s.Revisions("n").Missing(t.Context(), []revision.Header{lost})
+				err = errors.Join(err, s.write.QueryRowContext(t.Context(), "SELECT nextval('revision_number')").Scan(&number))
+				if _, twice := drawn.LoadOrStore(number, true); err != nil || twice || number <= lost.Number {
+					t.Errorf("after change %d the next one is %d; drawn twice: %t, %v", lost.Number, number, twice, err)
+					return
+				}
+			}
+		})
+	}
+	nodes.Wait()
+}
+
 func TestNodesReplayTogether(t *testing.T) {
 	onRewound(t, func(r rewound, ctx context.Context) {
 		audited := store.WithAuditor(ctx, func(_, _ any) (store.TrailEntry, bool) {
