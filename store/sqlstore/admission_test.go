@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -54,6 +56,58 @@ func TestAdmissionsShareARoundTrip(t *testing.T) {
 			t.Errorf("%s is reserved, %v", a.Reserved, err)
 		}
 	}
+}
+
+// statementCounter counts the statements of batches that use tables.
+type statementCounter struct {
+	lockWatcher
+	count atomic.Int64
+}
+
+func (c *statementCounter) TraceBatchStart(ctx context.Context, _ *pgx.Conn, d pgx.TraceBatchStartData) context.Context {
+	for _, q := range d.Batch.QueuedQueries {
+		if strings.Contains(q.SQL, "FROM ") {
+			c.count.Add(1)
+		}
+	}
+	return ctx
+}
+
+// Each statement costs a CockroachDB member a round trip to the primary region.
+func TestAdmissionHasFewStatements(t *testing.T) {
+	counter := &statementCounter{lockWatcher: lockWatcher{report: t.Errorf, held: map[*pgx.Conn][]string{}}}
+	s := openMigrated(t, onPostgreSQL.Copy(t), func(o *options) { o.tracer = counter })
+	w := newWorld(t, s)
+	for i, want := range []int64{admissionStatements, 4, 4, 4} {
+		p := w.newStay()
+		w.conference.Seat(&p)
+		p.Places = 3
+		counter.count.Store(0)
+		err := s.BeginStay(t.Context(), p, money.Unit)
+		if got := counter.count.Load(); got != want || (err == nil) != (i < 3) || err != nil && !errors.Is(err, store.ErrAccountFull) {
+			t.Errorf("caller %d: %d statements, want %d; %v", i, got, want, err)
+		}
+	}
+}
+
+// The database loses a conference in which the node has admitted a stay, as after a restore.
+func TestAdmissionRecordsALostConferenceAgain(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		s := openMigrated(t, dsn)
+		w := newWorld(t, s)
+		for range 2 {
+			p := w.newStay()
+			w.conference.Seat(&p)
+			if err := s.BeginStay(t.Context(), p, 0); err != nil {
+				t.Fatal(err)
+			}
+			for _, table := range []string{"participant", "conference", "room_epoch"} {
+				if _, err := s.write.ExecContext(t.Context(), "DELETE FROM "+table); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+	})
 }
 
 // Each account of a batch admits exactly as many as fit, whatever the others do. A stay that has begun before changes nothing.

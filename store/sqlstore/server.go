@@ -17,9 +17,6 @@ type Server struct {
 	Ahead time.Duration
 }
 
-// admissionStatements is about how many an admission has.
-const admissionStatements = 12
-
 // clockQuery gives µs since 1970.
 const clockQuery = "SELECT CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000000 AS BIGINT)"
 
@@ -55,10 +52,9 @@ func (s *Store) Server(ctx context.Context) (about Server, err error) {
 // timeAdmission returns the shortest of a few attempts, or 0 if they fail.
 func (s *Store) timeAdmission(ctx context.Context) (shortest time.Duration) {
 	p := s.newPipeline()
-	for range admissionStatements / 4 {
-		for _, table := range []string{"room_epoch", "conference", "participant", "account"} {
-			p.query(func(scanner) error { return nil }, "SELECT 1 FROM "+table+" LIMIT 1")
-		}
+	tables := []string{"room_epoch", "conference", "participant", "account"}
+	for i := range admissionStatements {
+		p.query(func(scanner) error { return nil }, "SELECT 1 FROM "+tables[i%len(tables)]+" LIMIT 1")
 	}
 	for range 3 {
 		began := time.Now()

@@ -33,6 +33,7 @@ type Store struct {
 	fence      *Fence                 // nil: SQLite
 	pings      singleflight.Group
 	admissions admissionQueue
+	recorded   recordedConferences
 	locked     sync.Map // by store.AccountID: those that batches do not wait for again (locked.go)
 	edits      editLog  // by this Store and, as far as they have announced them, by other nodes
 	ownEdits   editLog
