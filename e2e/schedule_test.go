@@ -11,6 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
 // Callers who come when their room has no conference hear when the next one begins. Those who are in are warned of
@@ -95,4 +97,45 @@ func TestOpenEarlyAndExtend(t *testing.T) {
 		awaitRunning(1)
 		await(t, ctx, want, isExtended)
 	}
+}
+
+// Two rooms run over, one with a phone and one with a browser. Each has an account that pays for 40 seconds.
+func TestOvertimeEndsWithTheFunds(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 4*time.Minute)
+	n, w := startRun(t, ctx, "--funds-warnings", "10s"), loadWords(t)
+	command(t, ctx, n, "tariffs", "add", "By the second", "--currency", "EUR")
+	command(t, ctx, n, "tariffs", "set-rate", "By the second", "0.60", "--first", "1", "--next", "1")
+	start, rooms := time.Now().UTC().Truncate(time.Minute).Add(-time.Hour), map[string]string{"phone": "555111", "page": "555222"}
+	for name, code := range rooms {
+		command(t, ctx, n, "accounts", "add", name, "--customer", "Acme", "--tariff", "By the second", "--balance", "0.40")
+		command(t, ctx, n, "rooms", "add", name, "--account", name, "--guest-code", code, "--run-over",
+			"--zone", "UTC", "--start", start.Format(time.RFC3339), "--length", "2h")
+	}
+	p := silent(t, "guest")
+	ann := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, n, "page", "--name", "Ann"))
+	dialIn(t, ctx, n, p, rooms["phone"]+"#")
+	entered(t, ctx, n, 2)
+	end := time.Now().Add(5 * time.Second).Truncate(time.Second)
+	for name := range rooms {
+		command(t, ctx, n, "rooms", "edit", name, "--length", end.Sub(start).String())
+	}
+	w.hears(ctx, p, prompt.FundsEnded)
+	closedByNode(t, ctx, p)
+	ann.Shows("account has no funds left.")
+
+	list := charges(t, func(args ...string) string { return command(t, ctx, n, args...) }, 2)
+	for _, c := range list {
+		if len(list) != 2 || c.Cause != string(store.CauseFunds) || c.DurationSeconds != 40 || c.Amount != "0.40" || !c.EndedAt.After(end) {
+			t.Errorf("the meeting was planned until %v; one of %d records: %+v", end, len(list), c)
+		}
+	}
+	for name := range rooms {
+		var account struct{ Balance, Reserved string }
+		must(t, n.Read(ctx, &account, "accounts", "show", name))
+		if account.Balance != "0.00" || account.Reserved != "0.00" {
+			t.Errorf("%s: %+v", name, account)
+		}
+	}
+	command(t, ctx, n, "billing", "verify")
 }
