@@ -93,6 +93,25 @@ func TestAPrivateMessageStaysPrivate(t *testing.T) {
 	activate(ann, "#chat-save")
 	ann.Holds("saved.includes('for all') && !saved.includes('secret')")
 	eve.Holds("received.includes('for all') && !/secret[ .]/.test(received)")
+
+	t.Log("the chats can be saved after leaving, and after the end")
+	ben.Click("main", "Save the private chat with Ann (browser)")
+	ben.Holds("/^Jury - Private chat with Ann.*secret 1.*secret 2.*secret 3/s.test(window.saved)")
+	ben.Hides("Save the chat")
+	command(t, ctx, n, "conferences", "end", "Jury")
+	ann.Shows("The conference has ended.")
+	appearanceCheck(t, ann)("chats-after-the-end")
+	ann.Click("main", "Save the private chat with Ben (browser)")
+	ann.Holds("saved.includes('secret 2') && !saved.includes('for all')")
+	ann.Click("main", "Save the chat")
+	ann.Holds("saved.startsWith('Jury - Chat') && saved.includes('for all') && !saved.includes('secret')")
+	eve.Shows("The conference has ended.", "Save the chat")
+	eve.Hides("private chat")
+	eve.Click("main", "Join again")
+	eve.Shows("You are in.")
+	command(t, ctx, n, "conferences", "end", "Jury")
+	eve.Shows("The conference has ended.")
+	eve.Hides("Save the chat")
 }
 
 // At first the focus serves the only page, so that no other node has the chat when it is killed.

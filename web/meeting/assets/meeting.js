@@ -29,7 +29,7 @@ import { Video } from './video.js';
  * @typedef {import('./outbox.js').Command} Command
  * @typedef {{seat: string, call: string, name: string, outbox: import('./outbox.js').Entry[]}} SavedCall
  * @typedef {{change: undefined, message: Message & {restored?: boolean}, captions: Caption[], result: Result, done: Command,
- *   failed: Command & {error?: string}, signal: Signal, end: Ending}} Events
+ *   failed: Command & {error?: string}, signal: Signal, ending: undefined, end: Ending}} Events
  */
 
 export const maxMessages = 500;
@@ -337,6 +337,7 @@ export class Meeting {
     this.quality?.close();
     this.#mix?.close();
     this.#line = this.video = this.quality = this.#mix = this.#outbox = undefined;
+    this.#emit('ending'); // the last moment at which the call's state can be read
     this.#chat.clear();
     this.#restored = [];
     Object.assign(this, { self: {}, people: [], everybody: [], lobby: [], count: 0, closesAt: 0, speaking: [], connected: false });

@@ -226,6 +226,7 @@ export default {
   'private.undelivered': 'Nicht zugestellt',
   'private.unconfirmed': 'Vielleicht nicht angekommen',
   'private.save': 'Diesen privaten Chat speichern',
+  'private.save-with': 'Privaten Chat mit {name} speichern',
   'private.title': 'Privater Chat mit {name}',
   'files.share': 'Datei teilen',
   'files.paste': '{names} aus der Zwischenablage teilen?',

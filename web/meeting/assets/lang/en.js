@@ -224,6 +224,7 @@ export default {
   'private.undelivered': 'Not delivered',
   'private.unconfirmed': 'May not have arrived',
   'private.save': 'Save this private chat',
+  'private.save-with': 'Save the private chat with {name}',
   'private.title': 'Private chat with {name}',
   'files.share': 'Share a file',
   'files.paste': 'Share {names} from the clipboard?',

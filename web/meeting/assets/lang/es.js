@@ -225,6 +225,7 @@ export default {
   'private.undelivered': 'No entregado',
   'private.unconfirmed': 'Puede que no haya llegado',
   'private.save': 'Guardar este chat privado',
+  'private.save-with': 'Guardar el chat privado con {name}',
   'private.title': 'Chat privado con {name}',
   'files.share': 'Compartir un archivo',
   'files.paste': '¿Compartir {names} desde el portapapeles?',
