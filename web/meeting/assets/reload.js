@@ -13,8 +13,11 @@
  * @property {import('./private.js').SavedPrivateChat} [private] apart, because the page of an older release takes the rest for public
  */
 
-/** How long the previous page may take to release its lock, in ms. */
-const lockTimeout = 2000;
+const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+const reloaded = navigation?.type === 'reload';
+
+/** How long the previous page may take to release its lock, in ms. A duplicated tab waits that long in vain, but it is no reload. */
+const lockTimeout = reloaded ? 15000 : 2000;
 
 /**
  * surviveReloads resumes the tab's call, if it has one, and from then on saves the current call.
@@ -58,8 +61,7 @@ export function surviveReloads({ room, devices, meeting, privateChat, redraw }) 
       forget();
       return redraw();
     }
-    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
-    if (navigation?.type !== 'reload') resumed = saved = withoutDevices(saved);
+    if (!reloaded) resumed = saved = withoutDevices(saved);
     if (!room.link) room.restore(saved.details);
     privateChat.publicDraft = saved.draft ?? '';
     if (saved.private) privateChat.restore(saved.private);
