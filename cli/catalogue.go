@@ -93,6 +93,9 @@ func editNumber(c *connection) *cobra.Command {
 			if edit.Forwarding, err = forwardingOfFlags(edit.Forwarding); err != nil {
 				return err
 			}
+			if kind := edit.Application; kind != nil && *kind == "application" {
+				*kind = "program" // the API's word
+			}
 			return sendAndPrint[v1.AccessNumber](t, http.MethodPatch, client.Path("numbers", t.args[0]), edit)
 		})}
 	editFlags(cmd, fields.Numbers, &edit)

@@ -25,10 +25,17 @@ func controlCommands(c *connection) []*cobra.Command {
 		callCommand(c, "end ID", "End a call", nil),
 		toggle(callCommand(c, "hold ID", "Put a call on hold", state)),
 		toggle(callCommand(c, "mute ID", "Mute a call", state)),
-		callCommand(c, "whisper ID TEXT", "Speak a text to one call alone", func(args []string) any { return v1.Words{Text: args[1]} }),
+		announceToCall(c),
 		callCommand(c, "transfer ID TO", "Connect a call with a number, a SIP user or a SIP URI", func(args []string) any { return targetOf(args[1]) }),
 		callCommand(c, "bridge ID OTHER", "Bridge two calls", func(args []string) any { return v1.OtherCall{Call: args[1]} }),
 	)
+}
+
+// announceToCall sends the API's command whisper. Elsewhere that word means a private talk of two participants.
+func announceToCall(c *connection) *cobra.Command {
+	cmd := callCommand(c, "whisper ID TEXT", "Speak a text to one call alone", func(args []string) any { return v1.Words{Text: args[1]} })
+	cmd.Use, cmd.Aliases = "announce ID TEXT", []string{"whisper"}
+	return cmd
 }
 
 // callCommand sends a call the command named by the first word of use. body is nil if it has no body.

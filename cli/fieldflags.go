@@ -31,6 +31,9 @@ func bindFlags(cmd *cobra.Command, table fields.Table, request any, usage func(f
 	for _, f := range table.Fields {
 		if goType := f.TypeIn(request); goType != nil && usage(f) != "" {
 			flags = append(flags, newFieldFlag(cmd.Flags(), f, goType, usage(f)))
+			if f.FormerFlag != "" {
+				keepFormerFlag(cmd.Flags(), f.FormerFlag, f.Flag)
+			}
 		}
 	}
 	run := cmd.RunE
@@ -45,6 +48,17 @@ func bindFlags(cmd *cobra.Command, table fields.Table, request any, usage func(f
 		return run(cmd, args)
 	}
 	return cmd
+}
+
+// keepFormerFlag makes the former name of a renamed flag work, without showing it in the help.
+func keepFormerFlag(set *pflag.FlagSet, former, current string) {
+	others := set.GetNormalizeFunc()
+	set.SetNormalizeFunc(func(set *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == former {
+			name = current
+		}
+		return others(set, name)
+	})
 }
 
 // fieldFlag is the flag of one field.

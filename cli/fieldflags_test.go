@@ -22,6 +22,8 @@ func TestFlagsFillTheRequest(t *testing.T) {
 			`{"lowBalance":"","video":false,"calls":{"aDay":"5.00"}}`},
 		{fields.Accounts, new(v1.AccountLimits), "--max-call-time 1500ms", "--max-call-time 1.5s: write whole seconds, from 0 up to 168h0m0s"},
 		{fields.Rooms, new(v1.RoomEdit), "--early 1500ms", `{"schedule":{"earlySeconds":1}}`},
+		{fields.Rooms, new(v1.RoomEdit), "--moderator-code 1234 --after-partition bridge", `{"hostCode":"1234","afterCut":"bridge"}`},
+		{fields.Rooms, new(v1.RoomEdit), "--host-code 1234 --after-cut=bridge", `{"hostCode":"1234","afterCut":"bridge"}`},
 		{fields.Rooms, new(v1.NewRoom), "", `{"name":"","codeDigits":6}`},
 		{fields.Devices, new(v1.DeviceEdit), "--keys 101,\r\n102\n103\n", `{"keys":["101","102","103"]}`},
 		{fields.Carriers, new(v1.CarrierEdit), "--off", `{"off":true}`},

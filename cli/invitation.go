@@ -15,7 +15,7 @@ import (
 )
 
 func inviteToRoom(c *connection) *cobra.Command {
-	hosts, calendar := false, ""
+	moderators, calendar := false, ""
 	var in v1.SendInvitation
 	cmd := &cobra.Command{Use: "invitation ROOM", Short: "Write an invitation to a room's conferences", Args: cobra.ExactArgs(1),
 		Long: "Prints an invitation text with the conference times, the access numbers and the access code.\n" +
@@ -25,7 +25,7 @@ func inviteToRoom(c *connection) *cobra.Command {
   conclave rooms invitation "Monday round" --to ann@example.com,bob@example.com`,
 		RunE: c.runOn(task.room, func(t task, id string) error {
 			query := url.Values{}
-			if hosts {
+			if moderators {
 				query.Set("for", "hosts")
 			}
 			if len(in.To) > 0 {
@@ -62,7 +62,8 @@ func inviteToRoom(c *connection) *cobra.Command {
 		})}
 	cmd.Flags().StringSliceVar(&in.To, "to", nil, "send it to these comma-separated e-mail `ADDRESSES`")
 	cmd.Flags().StringVar(&in.Words, "words", "", "with --to: `TEXT` above the invitation")
-	cmd.Flags().BoolVar(&hosts, "hosts", false, "invite moderators, with their code")
+	cmd.Flags().BoolVar(&moderators, "moderators", false, "invite moderators, with their code")
+	keepFormerFlag(cmd.Flags(), "hosts", "moderators")
 	cmd.Flags().StringVar(&calendar, "calendar", "", "`FILE` to write the calendar event to (.ics)")
 	return cmd
 }

@@ -18,10 +18,13 @@ func linkToRoom(c *connection) *cobra.Command {
 		Long: "Anyone who has the link can use it until it expires. Changing the room's code for its role revokes all such links.\n" +
 			"Without the part after the #, the page asks for the access code.",
 		Example: `  conclave rooms link "Monday round"
-  conclave rooms link "Monday round" --role host --name "Ann Miller" --until 2027-01-31`,
+  conclave rooms link "Monday round" --role moderator --name "Ann Miller" --until 2027-01-31`,
 		RunE: c.runOn(task.room, func(t task, id string) (err error) {
 			if in.Until, err = instant("until", until, ""); err != nil {
 				return err
+			}
+			if in.Role == "moderator" {
+				in.Role = "host" // the API's word
 			}
 			var link v1.JoinLink
 			if err := client.Send(t, t.node, http.MethodPost, client.Path("rooms", id, "links"), in, &link); err != nil {
@@ -34,7 +37,7 @@ func linkToRoom(c *connection) *cobra.Command {
 			t.done("%s", plain(link.URL))
 			return nil
 		})}
-	cmd.Flags().StringVar(&in.Role, "role", "guest", "guest, or host (moderator)")
+	cmd.Flags().StringVar(&in.Role, "role", "guest", "guest or moderator")
 	cmd.Flags().StringVar(&in.Name, "name", "", "display name; default: the page asks for one")
 	cmd.Flags().StringVar(&until, "until", "",
 		"`TIME` in UTC at which the link expires, within a year; default: when the next scheduled conference ends, or in 24 hours")

@@ -12,7 +12,7 @@ import (
 
 func roomsCommand() *cobra.Command {
 	return group("rooms", "List and change rooms", `Callers reach a room by its access codes. It belongs to an account, which pays for all
-participants. A caller with the moderator code (--host-code) is a moderator; any other is a guest.`,
+participants. A caller with the moderator code (--moderator-code) is a moderator; any other is a guest.`,
 		func(c *connection) []*cobra.Command {
 			return append(spreadsheets(c, "rooms", "rooms", "rooms", "  name,account,guest code,moderated\n  Sales,acme-1,445566,yes"),
 				listRooms(c), showRoom(c), addRoom(c), editRoom(c), removeRoom(c), roomOwner(c), inviteToRoom(c), linkToRoom(c), callIntoRoom(c))

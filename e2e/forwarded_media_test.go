@@ -109,8 +109,10 @@ func TestForwardedMediaSwitchesToMixingAndBack(t *testing.T) {
 		forwardsCalls(t, ctx, n, 0)
 	}
 
-	mixesAfter("whisper", id, "Two minutes are left.")
-	forwarded()
+	for _, name := range []string{"announce", "whisper"} { // whisper is its former name
+		mixesAfter(name, id, "Two minutes are left.")
+		forwarded()
+	}
 
 	mixesAfter("mute", id)
 	must(t, desk.HearsNone(ctx, time.Second, tone.Caller(0)))

@@ -52,7 +52,7 @@ func registerAccounts(s *rest.Server) {
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/accounts/{account}", ID: "remove-account", Tag: "Accounts",
 		Summary: "Remove an account",
 		Doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers, callbacks or tokens. " +
-			"Its ledger and xDRs stay readable, and it can be restored.",
+			"Its ledger and usage records stay readable, and it can be restored.",
 		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, lookup.WithFound(h.account, h.removeAccount))
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/accounts/{account}/restore", ID: "restore-account", Tag: "Accounts",
 		Summary: "Restore a removed account", Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}},

@@ -19,12 +19,12 @@ type billingResource struct {
 func registerBilling(s *rest.Server) {
 	h := billingResource{store: s.Store, losses: s.Losses, rewinds: s.Rewinds}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/billing/audit", ID: "audit", Tag: "Accounts",
-		Summary: "Reconcile balances, ledgers and xDRs",
-		Doc:     "Reads every ledger entry, open stay and xDR. With many millions it takes minutes.",
+		Summary: "Reconcile balances, ledgers and usage records",
+		Doc:     "Reads every ledger entry, open stay and usage record. With many millions it takes minutes.",
 		Access:  auth.Operator, Streaming: true}, h.auditBooks)
 	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/billing/lost-nodes/{node}", ID: "settle-lost-node", Tag: "Accounts",
 		Summary: "Charge the open stays of a permanently lost node",
-		Doc: "The stays end at its last heartbeat, and their reservations are released. The xDRs are provisional: if the node returns, " +
+		Doc: "The stays end at its last heartbeat, and their reservations are released. The usage records are provisional: if the node returns, " +
 			"its records correct them. Make sure that the node is gone, and not just cut off from the database.",
 		Access: auth.Operator, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.settleLost)
 }

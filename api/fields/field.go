@@ -19,6 +19,8 @@ type Field struct {
 
 	// Flag is empty if the commands take the value as an argument, or not at all.
 	Flag string
+	// FormerFlag is a released name of the flag. It still works, but the help does not show it.
+	FormerFlag string
 	// Usage is the flag's help, in which a word in backquotes names the value. EditUsage replaces it in a command that edits. With only
 	// EditUsage, the flag is missing from the command that adds. With neither, the command has its own code for the flag.
 	Usage, EditUsage string

@@ -49,7 +49,7 @@ var Numbers = Table{Name: "numbers", View: v1.AccessNumber{}, Requests: numberRe
 		Flag: "application", Usage: "route its calls to this `APPLICATION`, by id or name: see conclave applications",
 		EditUsage: "route its calls to this `APPLICATION`, by id or name"},
 	{Path: "application", KeyedAs: "leadsTo", Kind: Enum,
-		Flag: "leads-to", EditUsage: "new `KIND` of destination: conference, callback, forward (--forward) or program (--application)"},
+		Flag: "leads-to", EditUsage: "new `KIND` of destination: conference, callback, forward (--forward) or application (--application)"},
 	id,
 	{Path: "showsWithheld", Kind: Bool, Column: "shows withheld",
 		Flag: "shows-withheld", Usage: "let its customer read withheld numbers in the records, as for a toll-free number",

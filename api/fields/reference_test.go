@@ -37,6 +37,9 @@ func referencePage() string {
 			if f.Flag != "" && f.Usage+f.EditUsage == "" && f.Path != "name" {
 				flagName += " †"
 			}
+			if f.FormerFlag != "" {
+				flagName += ", formerly " + code("--", f.FormerFlag)
+			}
 			if table.Writable(f) {
 				fmt.Fprintf(&page, "| %s | %s | %s | %s | %s | %s | %s |\n", f.Key(), f.Kind, code("", f.Path), flagName, f.Column,
 					f.Control.Label, escape(cmp.Or(f.Usage, table.Tag(f, "doc"), f.EditUsage)))

@@ -58,7 +58,7 @@ func registerRooms(s *rest.Server) {
 		Errors:  []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}},
 		references.Warn(s, drafts.Handler(drafts.New(s), EditRoom)))
 	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/rooms/{room}", ID: "remove-room", Tag: "Rooms",
-		Summary: "Remove a room", Doc: "Its access codes are released at once; past conferences and xDRs are kept. End its conference first.",
+		Summary: "Remove a room", Doc: "Its access codes are released at once; past conferences and usage records are kept. End its conference first.",
 		Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRoom)
 	owners.register(s)
 	documentKeyActions(s.Huma)

@@ -26,22 +26,22 @@ type xdrResource struct {
 func registerXDRs(s *rest.Server) {
 	h := xdrResource{store: s.Store, exporter: newExporter(s)}
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/xdrs", ID: "list-xdrs", Tag: "Usage records",
-		Summary: "List usage records (xDRs)", Access: auth.Reader}, h.listXDRs)
+		Summary: "List usage records", Access: auth.Reader}, h.listXDRs)
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/xdrs/export", ID: "export-xdrs", Tag: "Usage records",
 		Streaming: true, Export: true, Asks: true, Audited: true,
-		Summary: "Export xDRs as CSV, JSON lines or XLSX",
-		Doc: "One xDR per line. To resume an interrupted export, pass the id of the last complete line as after. " +
-			"With order=arrived, the same request fetches the xDRs that are new since then.",
+		Summary: "Export usage records as CSV, JSON lines or XLSX",
+		Doc: "One usage record per line. To resume an interrupted export, pass the id of the last complete line as after. " +
+			"With order=arrived, the same request fetches the usage records that are new since then.",
 		Access: auth.Reader}, h.exportXDRs)
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/xdrs/corrections", ID: "export-corrections", Tag: "Usage records",
 		Streaming: true, Export: true, Asks: true, Audited: true,
-		Summary: "Export xDR corrections as CSV, JSON lines or XLSX",
-		Doc: "One correction per line, with the id of its xDR, in order of arrival. " +
+		Summary: "Export corrections of usage records as CSV, JSON lines or XLSX",
+		Doc: "One correction per line, with the id of its usage record, in order of arrival. " +
 			"To fetch new ones, pass the id of the last complete line " +
-			"as after. The total charged is the sum of the xDRs' amount and the corrections' difference.",
+			"as after. The total charged is the sum of the usage records' amount and the corrections' difference.",
 		Access: auth.Reader}, h.exportCorrections)
 	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/xdrs/{xdr}", ID: "get-xdr", Tag: "Usage records",
-		Summary: "Show a usage record (xDR)", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.getXDR)
+		Summary: "Show a usage record", Access: auth.Reader, Errors: []int{http.StatusNotFound}}, h.getXDR)
 }
 
 // Usage selects usage records.
@@ -57,7 +57,7 @@ type Usage struct {
 // Ordered selects usage records in an order.
 type Ordered struct {
 	Usage
-	Order string `query:"order" enum:"ended,arrived" default:"ended" doc:"ended: by the stay's end time. arrived: by arrival in the database, so that resuming after your last xDR returns each one exactly once, including those delayed by an outage"`
+	Order string `query:"order" enum:"ended,arrived" default:"ended" doc:"ended: by the stay's end time. arrived: by arrival in the database, so that resuming after your last usage record returns each one exactly once, including those delayed by an outage"`
 }
 
 // list is the list of records that is asked for.

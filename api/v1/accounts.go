@@ -134,8 +134,8 @@ type LedgerEntry struct {
 	Amount    money.Amount `json:"amount" doc:"Negative for a debit" example:"-0.90"`
 	Balance   money.Amount `json:"balance" doc:"Balance after this entry" example:"99.10"`
 	Currency  string       `json:"currency"`
-	XDRID     string       `json:"xdrId,omitempty" doc:"The xDR that was charged"`
+	XDRID     string       `json:"xdrId,omitempty" doc:"The usage record that was charged"`
 	Reason    string       `json:"reason,omitempty"`
-	Parties   string       `json:"parties,omitempty" doc:"Who called whom, read from the xDR for as long as that has it"`
+	Parties   string       `json:"parties,omitempty" doc:"Who called whom, read from the usage record for as long as that has it"`
 	Author    string       `json:"author"`
 }

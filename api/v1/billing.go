@@ -5,7 +5,7 @@ import "github.com/conclave-voice/conclave/store/money"
 // Audit is the result of reconciling all financial records.
 type Audit struct {
 	Accounts int           `json:"accounts" doc:"Number of accounts checked"`
-	Records  int           `json:"records" doc:"Number of xDRs checked"`
+	Records  int           `json:"records" doc:"Number of usage records checked"`
 	Wrong    []Discrepancy `json:"wrong" nullable:"false" doc:"Discrepancies; empty if everything reconciles"`
 	Books    []BookSum     `json:"books" nullable:"false" doc:"The operator's side of all ledger entries"`
 	Lost     []string      `json:"lost,omitempty" doc:"What the database has lost in a failover or restore, until that alarm is acknowledged"`

@@ -134,12 +134,12 @@ type Correction struct {
 // CorrectedXDR is one correction in an export.
 type CorrectedXDR struct {
 	CorrectedAt time.Time    `json:"correctedAt"`
-	ID          string       `json:"id" doc:"Id of the xDR"`
+	ID          string       `json:"id" doc:"Id of the usage record"`
 	CustomerID  string       `json:"customerId"`
 	AccountID   string       `json:"accountId"`
 	Currency    string       `json:"currency"`
 	Difference  money.Amount `json:"difference" doc:"New amount minus old amount; negative if the account was refunded" example:"-0.90"`
-	Old         Outcome      `json:"old" doc:"Values in the xDR"`
+	Old         Outcome      `json:"old" doc:"Values in the usage record"`
 	New         Outcome      `json:"new" doc:"Corrected values"`
 	RecordUser
 	CarrierCost

@@ -120,7 +120,7 @@ func (s Span) Pending() (sentences []string) {
 		if !n.Copied.IsZero() {
 			text += ", except its charges until " + n.Copied.UTC().Format(Layout)
 		}
-		sentences = append(sentences, text+"; exports of new xDRs wait for them.")
+		sentences = append(sentences, text+"; exports of new usage records wait for them.")
 	}
 	return sentences
 }
@@ -131,7 +131,7 @@ func (s Span) Lost() (sentences []string) {
 		sentences = append(sentences, n.loss("has lost a disk"))
 	}
 	for _, n := range s.Removed {
-		sentences = append(sentences, n.loss("was declared lost")+" Exports of new xDRs wait until the alarm is acknowledged.")
+		sentences = append(sentences, n.loss("was declared lost")+" Exports of new usage records wait until the alarm is acknowledged.")
 	}
 	if len(s.Incomplete) > 0 {
 		sentences = append(sentences, "Charges are lost: the journal of "+strings.Join(s.Incomplete, ", ")+" does not cover the whole period.")

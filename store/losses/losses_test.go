@@ -22,8 +22,8 @@ func TestSpansNameWhatIsLost(t *testing.T) {
 		Conflicts: []Conflict{{at(5), "b1", "edit-room Sales"}, {at(60), "b1", "of another loss"}},
 	}.Spans()
 	want := [][]string{{
-		"The records of a1 are not replayed yet, except its charges until 2026-01-02 15:00:12 UTC; exports of new xDRs wait for them.",
-		"The records of a2 are not replayed yet; exports of new xDRs wait for them.",
+		"The records of a1 are not replayed yet, except its charges until 2026-01-02 15:00:12 UTC; exports of new usage records wait for them.",
+		"The records of a2 are not replayed yet; exports of new usage records wait for them.",
 		"Not replayed (a dead letter at b1): edit-room Sales.",
 	}, {
 		"c1 has lost a disk; its charges until 2026-01-02 15:02:09 UTC are back from a copy, those of calls in progress too. " +
@@ -50,7 +50,7 @@ func TestARemovedNodeIsNotWaitedFor(t *testing.T) {
 		Copies:     []Copy{{"gone", "b1", at, at.Add(time.Second)}},
 	}.Spans()[0]
 	want := "gone was declared lost; its charges until 2026-01-02 15:00:01 UTC are back from a copy, those of calls in progress too. " +
-		"Any later ones on that disk are lost. Exports of new xDRs wait until the alarm is acknowledged."
+		"Any later ones on that disk are lost. Exports of new usage records wait until the alarm is acknowledged."
 	if lost := span.Lost(); len(lost) != 1 || lost[0] != want || len(span.Absent) != 1 || span.Absent[0].Node != "returned" {
 		t.Errorf("lost: %q; absent: %v", lost, span.Absent)
 	}

@@ -20,8 +20,12 @@ func namedCodes(r store.Room) []namedCode {
 }
 
 func codeTaken(name, space string) error {
+	role := name
+	if name == "host" { // the field is hostCode
+		role = "moderator"
+	}
 	return refusal.Mark(
-		fmt.Errorf("%w: the %s code is taken in code space %q; choose another, or a random one", store.ErrConflict, name, space),
+		fmt.Errorf("%w: the %s code is taken in code space %q; choose another, or a random one", store.ErrConflict, role, space),
 		name+"Code", "code-taken")
 }
 

@@ -322,7 +322,7 @@ export default {
   'refusal.unavailable': 'The conference service is unavailable. Try again in a moment.',
 
   'ending.unreachable': 'The conference service cannot be reached. Check your connection, and try again.',
-  'ending.no-media-path': 'Your network blocks the audio. Try another network, or join by telephone.',
+  'ending.no-media-path': 'Your network blocks the audio. Try another network, or join by phone.',
   'ending.lost': 'The connection was lost for too long.',
   'ending.seat-expired': 'Your previous call has ended. You can join again.',
   'ending.media-timeout': 'The audio connection was lost for too long.',
