@@ -4,6 +4,7 @@ locals {
   networks = [for s in values(var.sites) : s.network]
   sources = {
     callers   = distinct(var.callers)
+    web       = distinct(var.web != null ? var.web : lookup(var.settings, "domain", "") != "" ? ["0.0.0.0/0"] : [])
     cluster   = local.networks
     operators = local.networks
     ssh       = distinct(var.operators)
@@ -18,7 +19,7 @@ locals {
 
   # The rules of each kind of machine. Those of callers come last, so a new network of theirs moves no other rule.
   rules_of = { for kind, openings in local.openings : kind => flatten([
-    for source in ["cluster", "operators", "ssh", "callers"] : [for network in local.sources[source] : [
+    for source in ["cluster", "operators", "ssh", "web", "callers"] : [for network in local.sources[source] : [
       for o in openings : merge(o, { network = network }) if contains(o.sources, source)
     ]]
   ]) }
@@ -47,7 +48,7 @@ resource "aws_security_group" "machine" {
   lifecycle {
     precondition {
       condition     = length(local.parts_of[each.value.kind]) <= var.quotas.groups_per_interface
-      error_message = "callers, operators: a ${each.value.kind} needs ${length(local.rules_of[each.value.kind])} firewall rules, and has room for ${var.quotas.groups_per_interface} groups of ${var.quotas.rules_per_group}. Name fewer, larger networks; or have AWS raise these quotas, then set quotas."
+      error_message = "callers, web, operators: a ${each.value.kind} needs ${length(local.rules_of[each.value.kind])} firewall rules, and has room for ${var.quotas.groups_per_interface} groups of ${var.quotas.rules_per_group}. Name fewer, larger networks; or have AWS raise these quotas, then set quotas."
     }
   }
 }

@@ -63,6 +63,16 @@ variable "callers" {
   }
 }
 
+variable "web" {
+  description = "Networks besides callers that may reach HTTPS, but not SIP. Unset: everybody if settings has a domain, because Let's Encrypt checks it from unpublished addresses; otherwise nobody."
+  type        = list(string)
+  default     = null
+  validation {
+    condition     = var.web == null ? true : alltrue([for c in var.web : can(cidrnetmask(c))])
+    error_message = "web: write IPv4 networks, such as 0.0.0.0/0."
+  }
+}
+
 variable "operators" {
   description = "Networks that may log in by SSH. The API is behind that, or reached from inside."
   type        = list(string)

@@ -71,11 +71,12 @@ locals {
     local.sip_tls == 0 ? [] : [
       { what = "SIP over TLS", protocol = "tcp", from = local.sip_tls, to = local.sip_tls, sources = ["callers", "cluster"] },
     ],
-    # Callers get the API's port only with TLS, and only while metrics, which need no token, are elsewhere.
+    # Others than operators get the API's port only with TLS, and only while metrics, which need no token, are elsewhere.
+    # "web" is a source of its own, so that a domain's CA and browsers can be let in without opening SIP to them.
     local.loopback.http ? [] : [{
       what     = local.metrics == "http" ? "API, health, metrics" : "API, portal, WebSocket"
       protocol = "tcp", from = local.port.http, to = local.port.http
-      sources  = local.https && local.metrics != "http" ? ["callers", "operators"] : ["operators"]
+      sources  = local.https && local.metrics != "http" ? ["callers", "web", "operators"] : ["operators"]
     }],
     [for key in ["monitoring"] : { what = "health, metrics", protocol = "tcp", from = local.port[key], to = local.port[key], sources = ["operators"] }
     if !lookup(local.loopback, key, true)],

@@ -75,6 +75,6 @@ output "metrics" {
 }
 
 output "openings" {
-  description = "The ports that a firewall must open for these settings, and for whom: callers, cluster (other nodes) or operators."
+  description = "The ports that a firewall must open for these settings, and for whom: callers, web (browsers, and the CA of a domain), cluster (other nodes) or operators."
   value       = local.openings
 }

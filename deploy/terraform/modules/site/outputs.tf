@@ -50,6 +50,6 @@ output "metrics_addresses" {
 }
 
 output "openings" {
-  description = "The ports that a firewall must open for these settings, and for whom: callers, cluster (other nodes) or operators."
+  description = "The ports that a firewall must open for these settings, and for whom: callers, web (browsers, and the CA of a domain), cluster (other nodes) or operators."
   value       = module.node["${var.name}-1"].openings # all nodes have the same settings
 }

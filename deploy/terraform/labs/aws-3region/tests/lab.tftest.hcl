@@ -69,6 +69,42 @@ run "only_what_is_needed_is_open" {
   }
 }
 
+run "a_domain_opens_only_https_to_everybody" {
+  command = plan
+  variables {
+    settings = { domain = "meet.example.com" }
+  }
+  assert {
+    condition = [for id, r in aws_vpc_security_group_ingress_rule.in : "${id}-${r.to_port}" if r.cidr_ipv4 == "0.0.0.0/0"] == [
+    for site in ["frankfurt", "paris", "stockholm"] : "${site}/node/tcp/443/0.0.0.0/0-443"]
+    error_message = "everybody reaches more or less than the nodes' port 443"
+  }
+}
+
+run "web_limits_https" {
+  command = plan
+  variables {
+    settings = { domain = "meet.example.com" }
+    web      = ["203.0.113.0/24"]
+  }
+  assert {
+    condition = (toset([for r in values(aws_vpc_security_group_ingress_rule.in) : r.cidr_ipv4 if r.from_port == 443 && !startswith(r.cidr_ipv4, "10.")]) ==
+    toset(["192.0.2.0/24", "203.0.113.0/24"]))
+    error_message = "HTTPS is not open to just callers and web"
+  }
+}
+
+run "an_own_certificate_opens_nothing_to_everybody" {
+  command = plan
+  variables {
+    settings = { http = "0.0.0.0:443", tls-cert = "/etc/conclave/cluster/tls.crt" }
+  }
+  assert {
+    condition     = !contains(values(aws_vpc_security_group_ingress_rule.in)[*].cidr_ipv4, "0.0.0.0/0")
+    error_message = "a port is open to everybody"
+  }
+}
+
 run "ec2_accepts_the_descriptions" {
   command = plan
   assert {
@@ -176,9 +212,10 @@ run "mistakes_are_told" {
   command = plan
   variables {
     callers   = []
+    web       = ["everybody"]
     operators = ["0.0.0.0/0"]
     node_type = "t3.large"
     ssh_key   = "id_ed25519"
   }
-  expect_failures = [var.callers, var.operators, var.node_type, var.ssh_key]
+  expect_failures = [var.callers, var.web, var.operators, var.node_type, var.ssh_key]
 }

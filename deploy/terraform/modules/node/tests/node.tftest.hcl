@@ -104,6 +104,28 @@ run "openings_follow_the_settings" {
   }
 }
 
+run "the_web_reaches_only_https" {
+  command = plan
+  variables {
+    settings = { domain = "meet.example.com" }
+  }
+  assert {
+    condition     = [for o in output.openings : "${o.protocol} ${o.from}-${o.to}" if contains(o.sources, "web")] == ["tcp 443-443"]
+    error_message = "the CA reaches more or less than port 443"
+  }
+}
+
+run "the_web_reaches_no_metrics" {
+  command = plan
+  variables {
+    settings = { tls-cert = "/etc/conclave/cluster/tls.crt", monitoring = "" }
+  }
+  assert {
+    condition     = !contains(flatten(output.openings[*].sources), "web")
+    error_message = "a port with metrics is open to the web"
+  }
+}
+
 run "a_loopback_port_stays_closed" {
   command = plan
   variables {
