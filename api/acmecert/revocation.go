@@ -3,56 +3,35 @@ package acmecert
 import (
 	"context"
 	"crypto"
-	"crypto/tls"
 	"fmt"
-	"net/http"
 	"slices"
-	"time"
 
-	"golang.org/x/crypto/acme"
-
-	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/mholt/acmez/v3/acme"
 )
 
-const (
-	// revocationDelay lets the other nodes change to the new certificate first.
-	revocationDelay   = 3 * pollInterval
-	revocationTimeout = 20 * time.Second
-)
+// revocationDelay lets the other nodes change to the new certificate first.
+const revocationDelay = 3 * pollInterval
 
-// revocations are the exposed certificates that a node has replaced. Each node revokes its own, so one that fails is not missed.
-type revocations struct {
-	domain   Domain
-	pending  []bundle // one for each key rotation, until it expires
-	failures int
-	next     time.Time
-}
-
-func (r *revocations) add(now time.Time, replaced ...bundle) {
-	r.pending, r.next = append(r.pending, replaced...), now.Add(revocationDelay)
-}
-
-// send revokes the oldest pending certificate, if it is time.
-func (r *revocations) send(ctx context.Context, now time.Time) (revoked bool, err error) {
-	r.pending = slices.DeleteFunc(r.pending, func(b bundle) bool { return now.After(b.pair.Leaf.NotAfter) })
-	if len(r.pending) == 0 || now.Before(r.next) {
-		return false, nil
+// revoke revokes a replaced certificate whose key a revoked node may have, if it is time. Each node does so, so one that fails is not missed.
+func (m *Manager) revoke(ctx context.Context) error {
+	now, keys := m.config.Clock.Now(), m.config.Keys()
+	m.replaced = slices.DeleteFunc(m.replaced, func(b bundle) bool { return !b.valid(now) })
+	i := slices.IndexFunc(m.replaced, func(b bundle) bool { return b.exposed(keys) })
+	if i < 0 || m.Revocation.holds(now) {
+		return nil
 	}
-	if err := r.revoke(ctx, r.pending[0].pair); err != nil {
-		r.failures++
-		r.next = now.Add(pacing.Backoff(firstPause, longestPause, r.failures))
-		return false, fmt.Errorf("revoke the previous certificate at %s: %w", r.domain.Directory, err)
+	old := m.replaced[i]
+	m.replaced, m.unsaved = slices.Delete(m.replaced, i, i+1), true
+	wait, err := m.config.exchange(ctx, requestTimeout, func(ctx context.Context, client *acme.Client) error {
+		// The certificate's own key signs (RFC 8555 section 7.6), because its account is deactivated.
+		return client.RevokeCertificate(ctx, acme.Account{}, old.pair.Leaf, old.pair.PrivateKey.(crypto.Signer), acme.ReasonKeyCompromise)
+	})
+	if err != nil && problemType(err) != acme.ProblemTypeAlreadyRevoked {
+		m.replaced = append(m.replaced, old) // last, so that it does not hold up the others
+		m.Revocation = m.Revocation.after(now, longestCleanupPause, wait)
+		return fmt.Errorf("revoke the previous certificate at %s: %w", m.config.Directory, err)
 	}
-	r.pending, r.failures = r.pending[1:], 0
-	return true, nil
-}
-
-// revoke signs with the certificate's own key (RFC 8555 section 7.6), because its account has ended with the cluster's old keys.
-func (r *revocations) revoke(ctx context.Context, c *tls.Certificate) error {
-	ctx, cancel := context.WithTimeout(ctx, revocationTimeout)
-	defer cancel()
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: r.domain.Roots}}
-	defer transport.CloseIdleConnections()
-	client := acme.Client{DirectoryURL: r.domain.Directory, HTTPClient: &http.Client{Transport: transport}}
-	return client.RevokeCert(ctx, c.PrivateKey.(crypto.Signer), c.Leaf.Raw, acme.CRLReasonKeyCompromise)
+	m.Revocation = pause{}
+	m.config.Logger.Info("the previous certificate is revoked", "domain", m.config.Name)
+	return nil
 }

@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"net/url"
+	"regexp"
+	"strings"
 	"time"
-
-	"github.com/caddyserver/certmagic"
 
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/store"
@@ -23,71 +24,85 @@ type Database interface {
 	Lease(ctx context.Context, name string, now, until time.Time) (bool, error)
 }
 
-// storage encrypts the items of a Database. It is as much of a certmagic.Storage as an issuer uses.
+// item names the certificate in the database and on disk. It has the CA, so that a test CA's certificate does not outlast the test.
+func (d Domain) item() string { return "certificate of " + d.Name + " from " + d.Directory }
+
+func (d Domain) pauseItem() string { return "pause of the " + d.item() }
+
+// The account and the challenge have the names and formats of certmagic, with which nodes of 0.2.0 read and write them.
+func (d Domain) accountItem() string    { return d.folder() + "/users/default/default.json" }
+func (d Domain) accountKeyItem() string { return d.folder() + "/users/default/default.key" }
+func (d Domain) challengeItem() string  { return d.folder() + "/challenge_tokens/" + d.Name + ".json" }
+
+var (
+	folderReplacer = strings.NewReplacer(" ", "_", "+", "_plus_", "*", "wildcard_", ":", "-", "..", "")
+	notInFolder    = regexp.MustCompile(`[^\w@.-]`)
+)
+
+func (d Domain) folder() string {
+	name := d.Directory
+	if u, err := url.Parse(name); err == nil {
+		name = u.Host
+		if path := strings.Trim(strings.ReplaceAll(u.Path, "/", "-"), "-"); path != "" {
+			name += "-" + path
+		}
+	}
+	return "acme/" + notInFolder.ReplaceAllString(folderReplacer.Replace(strings.ToLower(name)), "")
+}
+
+// storage encrypts the items of a Database.
 type storage struct {
 	database Database
+	keys     func() [][]byte
 	sealer   *envelope.Sealer
 }
 
-func (s storage) Store(ctx context.Context, name string, value []byte) error {
+// entry is an item before and after its encryption.
+type entry struct{ value, sealed []byte }
+
+func (s storage) store(ctx context.Context, name string, value []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	return s.database.Put(ctx, name, s.sealer.Seal(name, value))
 }
 
-// open also reports whether the item has the cluster's current key. An item with an unknown key counts as missing, and so does an
-// unencrypted one: whoever could plant a challenge would get a certificate.
-func (s storage) open(ctx context.Context, name string) (value []byte, currentKey bool, err error) {
+// load returns fs.ErrNotExist also for an item with an unknown key, and for an unencrypted one: whoever could plant a challenge would
+// get a certificate.
+func (s storage) load(ctx context.Context, name string) (entry, error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	sealed, err := s.database.Get(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil, false, fs.ErrNotExist
+		return entry{}, fs.ErrNotExist
 	}
 	if err != nil {
-		return nil, false, err
+		return entry{}, err
 	}
-	value, err = s.sealer.Open(name, sealed)
+	value, err := s.sealer.Open(name, sealed)
 	if err != nil || bytes.Equal(value, sealed) {
-		return nil, false, fs.ErrNotExist
+		return entry{}, fs.ErrNotExist
 	}
-	return value, s.sealer.Current()(sealed), nil
+	return entry{value, sealed}, nil
 }
 
-// Load hides items with an earlier key, so that a rotation also replaces the ACME account.
-func (s storage) Load(ctx context.Context, name string) ([]byte, error) {
-	value, currentKey, err := s.open(ctx, name)
-	if err == nil && !currentKey {
-		return nil, fs.ErrNotExist
+// markOf returns the keyMark of the cluster key that has encrypted an entry, or nil if that key is retired.
+func (s storage) markOf(e entry) []byte {
+	for _, key := range s.keys() {
+		if envelope.New(func() [][]byte { return [][]byte{key} }).Current()(e.sealed) {
+			return keyMark(key)
+		}
 	}
-	return value, err
+	return nil
 }
 
-func (s storage) Exists(ctx context.Context, name string) bool {
-	_, err := s.Load(ctx, name)
-	return err == nil
-}
-
-func (s storage) Delete(ctx context.Context, name string) error {
+func (s storage) remove(ctx context.Context, name string) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	return s.database.Delete(ctx, name)
 }
 
-func (s storage) lease(ctx context.Context, name string, now time.Time, length time.Duration) (bool, error) {
+func (s storage) lease(ctx context.Context, name string, now, until time.Time) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	return s.database.Lease(ctx, name, now, now.Add(length))
-}
-
-// Lock and Unlock have nothing to do, because the Manager holds a lease for the whole order.
-func (storage) Lock(context.Context, string) error   { return nil }
-func (storage) Unlock(context.Context, string) error { return nil }
-
-func (storage) List(context.Context, string, bool) ([]string, error) {
-	return nil, errors.ErrUnsupported
-}
-
-func (storage) Stat(context.Context, string) (certmagic.KeyInfo, error) {
-	return certmagic.KeyInfo{}, errors.ErrUnsupported
+	return s.database.Lease(ctx, name, now, until)
 }

@@ -256,8 +256,8 @@ groups:
         for: 15m
         labels: {severity: ticket}
         annotations:
-          summary: "The HTTPS certificate of {{ $labels.node }} is missing, or expires soon"
-          runbook: "With domain, journalctl -u conclave shows why orders fail. With tls-cert, replace the files. With self-signed, restart the node."
+          summary: "The HTTPS certificate of {{ $labels.node }} is missing, expires soon, or must be replaced"
+          runbook: "With domain, journalctl -u conclave shows why orders fail, and until when they pause. With tls-cert, replace the files. With self-signed, restart the node."
       - alert: RecordingsFail
         expr: increase(conclave_recording_failures_total[15m]) > 0
         labels: {severity: ticket}

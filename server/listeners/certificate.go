@@ -6,7 +6,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -101,7 +100,7 @@ func readACMERoots(file string) (*x509.CertPool, error) {
 func (s *System) OpenCertificate(database acmecert.Database, keys func() [][]byte, sipHosts []string) error {
 	if s.Certificate.Domain != "" {
 		s.ACME = acmecert.New(acmecert.Config{Domain: s.domain, Database: database, Keys: keys, Use: s.HTTPS.Set,
-			Listener: s.Addr().(*net.TCPAddr).AddrPort(), Clock: s.clock, Logger: s.logger})
+			Clock: s.clock, Logger: s.logger})
 	}
 	if !s.Certificate.SelfSigned {
 		return nil
@@ -142,6 +141,8 @@ func (s *System) CertificateOverdue() bool {
 		return false
 	}
 	leaf := s.HTTPS.Leaf()
-	missing := s.ACME != nil && leaf.VerifyHostname(s.domain.Name) != nil
-	return missing || s.clock.Until(leaf.NotAfter) < certfile.RenewBefore(leaf)
+	if s.ACME != nil && (leaf.VerifyHostname(s.domain.Name) != nil || s.ACME.Overdue()) {
+		return true
+	}
+	return s.clock.Until(leaf.NotAfter) < certfile.RenewBefore(leaf)
 }

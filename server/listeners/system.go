@@ -100,9 +100,6 @@ func (s *System) serveProfiles(ctx context.Context) error {
 
 // Close frees the ports of servers that have not run.
 func (s *System) Close() error {
-	if s.ACME != nil {
-		s.ACME.Close()
-	}
 	for _, l := range []net.Listener{s.api, s.monitoring, s.profiles} {
 		if l != nil {
 			l.Close()

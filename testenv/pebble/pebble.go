@@ -36,6 +36,9 @@ type CA struct {
 	RootFile string   // verifies the certificates that it issues
 	Roots    *x509.CertPool
 
+	Directory     string // its URL
+	DirectoryRoot string // the file that verifies that URL
+
 	management string
 }
 
@@ -57,8 +60,9 @@ func Start(t testing.TB, o Options) *CA {
 	directory, management := fmt.Sprintf("%s:%d", o.Listen, port), loopback.Address(port+1)
 	selfsigned.WriteAt(t, cert, key, time.Now().AddDate(1, 0, 0), o.Listen)
 	check(os.WriteFile(config, fmt.Appendf(nil, configuration, directory, management, cert, key, o.Port, o.Lifetime.Seconds()), 0o600))
-	ca := &CA{Flags: []string{"--domain", o.Name, "--acme-directory", "https://" + directory + "/dir", "--acme-roots", cert},
+	ca := &CA{Directory: "https://" + directory + "/dir", DirectoryRoot: cert,
 		RootFile: filepath.Join(dir, "root.crt"), Roots: x509.NewCertPool(), management: management}
+	ca.Flags = []string{"--domain", o.Name, "--acme-directory", ca.Directory, "--acme-roots", ca.DirectoryRoot}
 	ca.Process = process.Start(t, process.Command{Name: "pebble", Path: tools.Pebble.Program,
 		Args: []string{"-config", config, "-dnsserver", nameserver.Start(t, o.Name+". A "+o.Address).Addr()},
 		Env:  []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0", "PEBBLE_AUTHZREUSE=0"}})
