@@ -26,7 +26,10 @@ contents:
   - {src: deploy/nginx/conclave.conf, dst: /usr/share/conclave/nginx.conf, file_info: {mode: 0644}}
   - {src: deploy/hooks/service-hook-aws, dst: /usr/lib/conclave/service-hook-aws, file_info: {mode: 0755}}
   - {src: deploy/debian/sysctl.conf, dst: /usr/lib/sysctl.d/60-conclave.conf, file_info: {mode: 0644}}
-  - {src: "${FILES}/node.yaml", dst: /etc/conclave/node.yaml, type: "config|noreplace", file_info: {mode: 0644}, expand: true}
+  # postinst copies it to /etc/conclave. It is no conffile: each node edits it and each release has new keys, so dpkg would stop every
+  # upgrade with a question.
+  - {src: "${FILES}/node.yaml", dst: /usr/share/conclave/node.yaml, file_info: {mode: 0644}, expand: true}
+  - {dst: /etc/conclave, type: dir, file_info: {mode: 0755}}
   - {src: "${FILES}/man1/*", dst: /usr/share/man/man1/, file_info: {mode: 0644}, expand: true}
   - {src: "${FILES}/completion.bash", dst: /usr/share/bash-completion/completions/conclave, file_info: {mode: 0644}, expand: true}
   - {src: "${FILES}/completion.zsh", dst: /usr/share/zsh/vendor-completions/_conclave, file_info: {mode: 0644}, expand: true}
