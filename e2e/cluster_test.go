@@ -47,13 +47,23 @@ func startClusterWith(t *testing.T, ctx context.Context, more flags, sites ...[]
 // startClusterOf gives all nodes the Flags, Path, HTTPS and RTPPorts of some options.
 func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...[]string) *cluster {
 	t.Helper()
+	return startClusterAt(t, ctx, postgres.Start(t), o, sites...)
+}
+
+// startClusterAt is startClusterOf with a given database, which is empty. The nodes run in the options' namespace.
+func startClusterAt(t *testing.T, ctx context.Context, dsn string, o node.Options, sites ...[]string) *cluster {
+	t.Helper()
 	more := o.Flags
-	c := &cluster{T: t, ctx: ctx, nodes: map[string]*node.Node{}}
-	dsn, authority := postgres.Start(t), filepath.Join(t.TempDir(), "authority")
-	c.dsn = dsn
+	c := &cluster{T: t, ctx: ctx, nodes: map[string]*node.Node{}, dsn: dsn}
+	authority := filepath.Join(t.TempDir(), "authority")
 	run := func(args ...string) string {
 		t.Helper()
-		out, err := exec.CommandContext(ctx, cmp.Or(o.Path, node.Several(t)), args...).CombinedOutput()
+		var out []byte
+		cmd := exec.CommandContext(ctx, cmp.Or(o.Path, node.Several(t)), args...)
+		err := o.In.Do(func() (err error) {
+			out, err = cmd.CombinedOutput()
+			return err
+		})
 		if err != nil {
 			t.Fatalf("node %s: %v\n%s", strings.Join(args, " "), err, out)
 		}
@@ -83,7 +93,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 			}
 			c.nodes[name] = node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: flags, Token: token, Several: true,
 				RTPPorts: cmp.Or(o.RTPPorts, 2), // two serve all calls, and links
-				TLS:      slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS, Path: o.Path})
+				TLS:      slices.Contains(more, "--sip-tls-cert"), HTTPS: o.HTTPS, Path: o.Path, In: o.In})
 		}
 	}
 	for _, n := range c.nodes {

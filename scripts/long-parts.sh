@@ -8,6 +8,8 @@ media       ^(media|conference)(/|$)  .
 store       ^(store|billing)(/|$)     .
 release     ^e2e$                     ^TestRelease
 upgrade     ^e2e$                     ^TestUpgrade
+patroni     ^e2e$                     ^TestPatroni
+debian      ^e2e$                     ^TestDebian
 sdk         ^e2e$                     ^TestSDK
 video       ^e2e$                     ^TestVideo|RecordedVideo|LipSync
 browsers    ^e2e$                     ^Test(ChatFiles|Domain|Film|MeetingBy|Softphone)|FromOneCommand|RelayedPages|WithoutMedia

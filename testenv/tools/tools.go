@@ -39,6 +39,9 @@ var (
 	Janus        = Tool{"janus", "janus"}
 	Nftables     = Tool{"nft", "nftables"}
 	RTPEngine    = Tool{"rtpengine", "rtpengine-daemon"}
+	Patroni      = Tool{"patroni", "patroni"}
+	Etcd         = Tool{"etcd", "etcd-server"}
+	Systemd      = Tool{"systemctl", "systemd"}
 	// With its path, because it is only in root's PATH.
 	PgBouncer  = Tool{"/usr/sbin/pgbouncer", "pgbouncer"}
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}
