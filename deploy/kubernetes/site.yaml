@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: conclave
     app.kubernetes.io/instance: "munich"
   annotations:
-    checksum/values: "a54743ac9ec83fa2bdd142a718d558f194b64b56ed8072fb1aeeead5a09135d6"
+    checksum/values: "e531926820c62246afdd7d67c98978cfd0534f30ba1f3c21e8464c317a0b7a53"
 spec:
   serviceName: "munich"
   replicas: 3
