@@ -36,6 +36,13 @@ labels:
 {{- if include "conclave.monitoringPort" . }}monitoring{{ else }}api{{ end -}}
 {{- end }}
 
+{{- /* The seconds that a node has to stop: 30 more than its stop-timeout, and at least 90. Helm parses a duration only to move a date. */}}
+{{- define "conclave.gracePeriod" -}}
+{{- $from := toDate "2006" "2000" -}}
+{{- $until := dateModify (.Values.settings | default dict | dig "stop-timeout" "0s" | toString) $from -}}
+{{- sub (unixEpoch $until) (unixEpoch $from) | add 30 | max 90 -}}
+{{- end }}
+
 {{- /* A value as text. Helm reads all numbers as floats, and would print a large one with an exponent. */}}
 {{- define "conclave.scalar" -}}
 {{- if kindIs "float64" . }}{{ toJson . }}{{ else }}{{ . }}{{ end -}}

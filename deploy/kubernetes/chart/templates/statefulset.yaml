@@ -54,7 +54,7 @@ spec:
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: conclave}
       # A node that is told to stop gives its conferences and calls to the others first.
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: {{ include "conclave.gracePeriod" . }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 7940
