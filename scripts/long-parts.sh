@@ -28,6 +28,7 @@ partitions  ^e2e/sites$               Cut|Bridged
 sites       ^e2e/sites$               .
 doors       ^e2e/tenants$             EachDoor|ActorTravels
 calls-3     ^e2e/tenants$             .
+kubernetes  ^e2e/kubernetes$          .
 lab         ^e2e/                     .
 lab         ^testenv/lab$             .
 tools       ^(testenv|chaos)/         .
@@ -36,7 +37,7 @@ callflow    ^callflow$                .
 packages    .                         .
 '
 
-# A part runs the tests of its rules, and then its function step_PART if there is one.
+# A part runs its function prepare_PART, the tests of its rules, and its function step_PART. It need not have the functions.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
 scenario_parts=8
 long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation)
@@ -62,6 +63,21 @@ step_release() {
 	say "deployments"
 	deploy/terraform/tests/run
 }
+
+# Debian has no kubelet. A program that is there already is kept: Debian's containerd would replace Docker's.
+prepare_kubernetes() {
+	local program needed=() tools=${CONCLAVE_TOOLS:-$HOME/.cache/conclave-tools}/kubernetes
+	for program in containerd runc buildah catatonit debootstrap openssl; do
+		command -v "$program" >/dev/null || needed+=("$program")
+	done
+	install_missing
+	PATH=$tools/bin:$PATH
+	if ! command -v kubelet >/dev/null && have micromamba; then
+		micromamba create --yes --quiet --prefix "$tools" --channel conda-forge kubernetes-{server,node,client,helm} etcd coredns
+	fi
+}
+
+step_kubernetes() { deploy/kubernetes/check; }
 
 step_fuzz-media() { fuzz 'media/*_test.go'; }
 
@@ -163,6 +179,7 @@ fuzz() { # PATHSPEC...
 
 run_part() { # PART
 	local start=$SECONDS
+	if declare -F "prepare_$1" >/dev/null; then "prepare_$1"; fi
 	run_tests_of "$1"
 	if declare -F "step_$1" >/dev/null; then "step_$1"; fi
 	if [[ $1 == scenarios-* ]]; then run_scenarios "${1#scenarios-}"; fi

@@ -37,6 +37,7 @@
 //	load       load on one node: capacity, audio quality, soak tests
 //	figure     measured values, for scripts/benchmarks
 //	lab        several sites on one machine, made of all these
+//	kubernetes a cluster with real kubelets, for the Helm chart
 //	wiretest   golden files of the JSON between nodes
 //	summary    the list of slow, skipped and failed tests that ends scripts/test
 //	invariants checks the invariants of a cluster

@@ -42,6 +42,12 @@ var (
 	Patroni      = Tool{"patroni", "patroni"}
 	Etcd         = Tool{"etcd", "etcd-server"}
 	Systemd      = Tool{"systemctl", "systemd"}
+	OpenSSL      = Tool{"openssl", "openssl"}
+	Buildah      = Tool{"buildah", "buildah"}
+	Catatonit    = Tool{"catatonit", "catatonit"}
+	Containerd   = Tool{"containerd", "containerd"}
+	Runc         = Tool{"runc", "runc"}
+	Debootstrap  = Tool{"debootstrap", "debootstrap"}
 	// With its path, because it is only in root's PATH.
 	PgBouncer  = Tool{"/usr/sbin/pgbouncer", "pgbouncer"}
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}

@@ -1,4 +1,4 @@
-# Every option of the chart, for ../../check.
+# Every option of the chart, for ../../check and e2e/kubernetes.
 nodes: 5
 join: ["192.0.2.10:7940"]
 imagePullSecrets: [{name: registry}]
