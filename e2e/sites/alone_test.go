@@ -60,7 +60,9 @@ func TestAloneThroughAFailover(t *testing.T) {
 	before := questions()
 	w.until("the new focus asks", func() bool { return questions() > before })
 	w.must(last.Press("1"))
-	w.until("it has answered", func() bool { return w.count("SELECT COUNT(*) FROM conference_event WHERE kind = 'stay-confirmed'") == 1 })
+	w.until("it has answered", func() bool {
+		return w.count("SELECT COUNT(*) FROM conference_event WHERE kind = 'stay-confirmed'") == 1
+	})
 	answered := time.Now()
 	w.untilAtMost(time.Minute, "it is released", func() bool { return w.count("SELECT COUNT(*) FROM call WHERE cause = 'alone'") == 1 })
 	released := time.Now()
