@@ -3,6 +3,7 @@ package conference
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -149,6 +150,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	}
 	if k.Verb == SetCaptions {
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return c.decideCaptions(r, now, k) }, nil
+	}
+	if slices.ContainsFunc(k.Steps(), func(step Command) bool { return step.Verb == End }) {
+		return c.endWithExtension(k), nil
 	}
 	if k.Verb == Reschedule {
 		k.On = k.On && c.host.KeepsTimetables()

@@ -26,17 +26,35 @@ func (h *Host) Extension(room *store.Room) roster.Timetable {
 	return h.config.Extensions.Get(room)
 }
 
-// saveExtension stores the extension after an event that has changed it. Ending a conference on purpose also ends its extension.
-// The lock is held.
+// saveExtension stores the extension after an event that has changed it. The lock is held.
 func (c *Conference) saveExtension(e roster.Event) {
 	t := c.roster.Timetable()
-	ended := e.Kind == roster.Ended && e.Cause == store.CauseEnded
-	h := c.host
-	if h.config.Extensions == nil || t.ExtendedTo == 0 || e.Timetable == nil && !ended {
+	if e.Timetable == nil || t.ExtendedTo == 0 {
 		return
 	}
-	if ended || t.ExtendedTo <= t.End || t.End == 0 {
+	if t.ExtendedTo <= t.End || t.End == 0 {
 		t = roster.Timetable{}
+	}
+	c.writeExtension(t)
+}
+
+// endWithExtension decides a command that ends the conference. No other end takes the extension along, because a moderator who only
+// hangs up may want to return.
+func (c *Conference) endWithExtension(k Command) decision {
+	return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
+		events, err := k.decide(r, now)
+		if err == nil && r.Timetable().ExtendedTo != 0 {
+			c.writeExtension(roster.Timetable{})
+		}
+		return events, err
+	}
+}
+
+// writeExtension queues the write before that of the conference's end, so the room's next conference at this node finds it.
+func (c *Conference) writeExtension(t roster.Timetable) {
+	h := c.host
+	if h.config.Extensions == nil {
+		return
 	}
 	h.outbox.Put(outbox.Write{
 		What:   "extension of conference " + string(c.row.ID),

@@ -81,6 +81,23 @@ func TestAnotherFocusHasTheExtension(t *testing.T) {
 	}
 }
 
+func TestExtensionOutlastsTheModeratorsHangUp(t *testing.T) {
+	h := newHall(t, func(c *Config, r *Spec) {
+		c.Extensions, r.Moderated = new(storedExtension), true
+		r.Schedule = schedule.Schedule{Start: c.Clock.Now().UTC().Format("2006-01-02T15:04"), Length: time.Hour}
+	})
+	moderator, visitor := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+	moderator.press("#*")
+	moderator.seat.Leave(store.CauseHangup)
+	if r := visitor.released(t); r.Cause != store.CauseEnded {
+		t.Errorf("the guest is released with %+v", r)
+	}
+	h.host.Flush(t.Context())
+	if got := h.host.Extension(&h.room.Room).EndsAt().Sub(h.clock.Now()); got != time.Hour+roster.ExtensionStep {
+		t.Errorf("the room stays open for %v", got)
+	}
+}
+
 func TestInviteesAreCalledOncePerOccurrence(t *testing.T) {
 	calls := 0
 	h := newHall(t, func(c *Config, r *Spec) {
