@@ -154,6 +154,9 @@ func TestTypedTimes(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "3 April or 4 March: write 2026-04-03 or 2026-03-04") {
 		t.Error(err)
 	}
+	if _, err := readTime("2026-03-01T14:30:11", time.UTC); err == nil || !strings.Contains(err.Error(), "has seconds") {
+		t.Error(err)
+	}
 }
 
 func TestWrongSchedules(t *testing.T) {

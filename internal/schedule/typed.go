@@ -24,7 +24,7 @@ var forms = []struct {
 }
 
 // hour is a time of day, after the date or before it.
-var hour = regexp.MustCompile(`^(?:t|at|um|a las?)? ?(\d{1,2})(?:[:.h](\d{2}))?(?::00)? ?(am|pm|a\. ?m\.|p\. ?m\.|uhr|h|o'clock)?$`)
+var hour = regexp.MustCompile(`^(?:t|at|um|a las?)? ?(\d{1,2})(?:[:.h](\d{2}))?(?::(\d{2}))? ?(am|pm|a\. ?m\.|p\. ?m\.|uhr|h|o'clock)?$`)
 
 // names begins with the first three letters of each month and weekday, in the languages above.
 var (
@@ -127,9 +127,12 @@ func readTime(text string, zone *time.Location) (time.Time, error) {
 	if found == nil {
 		return date, fmt.Errorf("%q is not a time of day; write it like 14:30", rest)
 	}
+	if seconds := found[3]; seconds != "" && seconds != "00" {
+		return date, fmt.Errorf("%q has seconds; write the time in whole minutes, like 14:30", text)
+	}
 	hours, _ := strconv.Atoi(found[1]) // the pattern has digits only
 	minutes, _ := strconv.Atoi(found[2])
-	if half := found[3]; half != "" && (half[0] == 'a' || half[0] == 'p') {
+	if half := found[4]; half != "" && (half[0] == 'a' || half[0] == 'p') {
 		if hours < 1 || hours > 12 {
 			return date, fmt.Errorf("%q is not a time of day; write it like 14:30 or 2:30 pm", rest)
 		}
