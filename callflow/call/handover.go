@@ -109,6 +109,11 @@ func (h *Handovers) Ringing(at netip.Addr) bool {
 	}) != nil
 }
 
+// Uses reports whether a call uses a service address.
+func (h *Handovers) Uses(at netip.Addr) bool {
+	return h.node.Calls.Find(func(c *Call) bool { return c.Leg.ServiceAddress() == at }) != nil
+}
+
 // handover carries out the offers of one call.
 type handover struct {
 	call    *Call

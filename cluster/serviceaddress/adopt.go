@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -16,9 +15,6 @@ import (
 
 // The addresses of a lost site get a lease at its standby site, whose home is "SITE/NODE". They stay there until the site is back and
 // no call uses them, because calls cannot follow them back.
-
-// adoptedTime is how long such addresses wait for their calls at least.
-const adoptedTime = 20 * time.Second
 
 // siteOf returns the site of an adopted home, or "".
 func siteOf(home string) string {
@@ -63,13 +59,6 @@ func (k *Keeper) AdoptedFrom(site string) (list []netip.Addr) {
 		}
 	}
 	return list
-}
-
-// returns reports whether adopted addresses can go back to their site.
-func (l *lease) returns() bool {
-	site := siteOf(l.home)
-	return site != "" && l.served != nil && l.now().Sub(l.since) > adoptedTime && l.now().Sub(l.renewed) >= renewInterval &&
-		!slices.ContainsFunc(l.served, func(a Address) bool { return !l.config.Returns(site, a.Addr) })
 }
 
 // atStandby reports whether this site must leave its addresses to its standby site.

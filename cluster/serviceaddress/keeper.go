@@ -62,10 +62,12 @@ type Config struct {
 	Ringing func(netip.Addr) bool
 	// AtStandby reports whether the standby site has an address of this one. It may be nil.
 	AtStandby func(netip.Addr) bool
-	// Returns reports whether a lost site is back, and no call here uses its address. Only Keeper.Adopt needs it.
-	Returns func(site string, a netip.Addr) bool
-	Clock   clockwork.Clock
-	Logger  hclog.Logger
+	// InUse reports whether a call at this node uses an address.
+	InUse func(netip.Addr) bool
+	// SiteAlive reports whether a lost site is back. Only Keeper.Adopt needs it.
+	SiteAlive func(site string) bool
+	Clock     clockwork.Clock
+	Logger    hclog.Logger
 }
 
 // State is that of one node's service addresses.
@@ -243,18 +245,33 @@ func (k *Keeper) state(home string) State {
 	return k.states[home]
 }
 
-// conflict returns an error if the lease of another home has one of the addresses. Of two such leases the first by name holds, and
-// any lease holds against a new one.
-func (k *Keeper) conflict(home string, addresses []Address, isNew bool) (err error) {
+// rival is another home whose lease has one of the same addresses.
+type rival struct {
+	home    string
+	removed bool
+}
+
+func (k *Keeper) rivals(home string, addresses []Address) (list []rival) {
 	_ = k.config.Group.View(func(s *registry.State) {
 		for _, n := range s.Nodes() {
 			d, leased := s.Dialog(registry.LeaseName(n.Node))
-			if leased && n.Node != home && (isNew || n.Node < home) && overlap(decode(d.State).Addresses, addresses) {
-				err = fmt.Errorf("node %s has the same service address; give each node one of its own", n.Node)
+			if leased && n.Node != home && overlap(decode(d.State).Addresses, addresses) {
+				list = append(list, rival{n.Node, s.Removed(n.Node)})
 			}
 		}
 	})
-	return err
+	return list
+}
+
+// conflict returns an error if the lease of another home has one of the addresses. Of two such leases the first by name holds, and
+// any lease holds against a new one. The lease of a removed node gives way by itself.
+func (k *Keeper) conflict(home string, addresses []Address, isNew bool) error {
+	for _, r := range k.rivals(home, addresses) {
+		if !r.removed && (isNew || r.home < home) {
+			return fmt.Errorf("node %s has the same service address; give each node one of its own", r.home)
+		}
+	}
+	return nil
 }
 
 // publish takes the state of a lease.

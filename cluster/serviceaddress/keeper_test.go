@@ -43,6 +43,7 @@ type node struct {
 	stop                         context.CancelFunc
 	dead, cut, draining, ringing bool
 	broken                       bool // its interface
+	calls                        bool // at all addresses that it serves
 	thaws                        time.Time
 	delay                        time.Duration // of the group's answers
 }
@@ -67,6 +68,7 @@ func (s *site) start(name string, own ...Address) *node {
 	n.Keeper = NewKeeper(Config{
 		Self: n.self, Group: n, Own: own, Network: n, Live: s.live, Ask: n.askPeer,
 		Accepts: func() bool { return !n.is(&n.draining) }, Ringing: func(netip.Addr) bool { return n.is(&n.ringing) },
+		InUse:  func(netip.Addr) bool { return n.is(&n.calls) },
 		Listen: func(netip.Addr) error { return nil }, Serve: func([]Address) {}, Moved: func() {},
 		Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(),
 	})
@@ -362,6 +364,45 @@ func TestAddressEndsWithItsSettingOrItsNode(t *testing.T) {
 			t.Errorf("b knows %+v", states)
 		}
 	})
+}
+
+// removeWithCalls returns a site whose node c was removed while its address has calls.
+func removeWithCalls(t *testing.T) *site {
+	s := newSite(t, "b", "c", "d")
+	s.set(func() { s.nodes["b"].calls, s.nodes["d"].calls = true, true })
+	s.nodes["c"].kill()
+	s.await("c", "b")
+	s.set(func() { s.apply(registry.RemoveNode("c")) })
+	s.stays("c", "b", 2*awaitCallsTime)
+	return s
+}
+
+func TestAddressOfARemovedNodeOutlastsItsCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := removeWithCalls(t)
+		s.nodes["b"].kill()
+		s.await("c", "d")
+		s.stays("c", "d", 2*awaitCallsTime)
+		s.set(func() { s.nodes["d"].calls = false })
+		s.await("c", "")
+		s.stays("c", "", 3*expiry)
+	})
+}
+
+func TestReplacementInheritsTheAddressOfARemovedNode(t *testing.T) {
+	for _, name := range []string{"a", "e"} { // of two leases, the first by name usually holds
+		synctest.Test(t, func(t *testing.T) {
+			s := removeWithCalls(t)
+			replacement := s.start(name, Address{Addr: addressOf("c")})
+			if took := s.await("c", name); took > 2*expiry {
+				t.Errorf("%s got the address after %v", name, took)
+			}
+			s.stays("c", name, 3*expiry)
+			if states := replacement.States(); slices.ContainsFunc(states, func(s State) bool { return s.Home == "c" || s.Problem != "" }) {
+				t.Errorf("%s knows %+v", name, states)
+			}
+		})
+	}
 }
 
 // Two nodes never have one address at once, which node.Add checks, and all addresses come home in the end.

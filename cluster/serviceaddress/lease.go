@@ -110,12 +110,8 @@ func (l *lease) step(ctx context.Context) {
 		l.create(ctx)
 	case !owned:
 		l.take(ctx)
-	case l.removed || l.returns() || l.isOwn() && len(l.config.Own) == 0:
-		l.withdraw()
-		if l.request(ctx, func(ctx context.Context) error { return l.config.Group.DropDialog(ctx, l.name) }) == nil {
-			_ = l.request(ctx, l.config.Group.Sync) // a renewal from a stale view would write it anew
-			l.see(registry.Dialog{})
-		}
+	case l.isOver():
+		l.end(ctx)
 	case l.record.Released && l.version == l.dialog.Version && l.now().Sub(l.changed) < 2*releaseTime: // by this node
 	case l.now().Sub(l.renewed) >= renewInterval:
 		l.renew(ctx)
@@ -262,7 +258,7 @@ func (l *lease) renew(ctx context.Context) {
 	if err := l.conflict(l.home, next.Addresses, false); err != nil {
 		l.check(err)
 		l.withdraw()
-	} else if l.atStandby() {
+	} else if l.atStandby() || l.awaitsInheritance() {
 		l.withdraw()
 	} else if !l.check(l.serve(next.Addresses)) {
 		l.giveUp(ctx, next.Addresses)

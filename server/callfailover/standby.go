@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -79,9 +78,7 @@ func (s *System) atStandby(a netip.Addr) bool {
 	return s.standby.Guard != nil && s.standby.Guard.HasAddress(a)
 }
 
-func (s *System) addressReturns(site string, a netip.Addr) bool {
-	return s.standby.Adopter.Alive(site) && s.config.Calls.Calls.Find(func(c *call.Call) bool { return c.Leg.ServiceAddress() == a }) == nil
-}
+func (s *System) siteAlive(site string) bool { return s.standby.Adopter.Alive(site) }
 
 // standbyStatus returns nil without a standby site.
 func (s *System) standbyStatus() *v1.Standby {

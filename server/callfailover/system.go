@@ -82,7 +82,7 @@ func New(c Config) (*System, error) {
 	s, handovers, logger := &System{config: c}, &c.Calls.Handovers, c.Logger.Named("address")
 	keeping := serviceaddress.Config{
 		Own: c.Addresses, Accepts: c.Accepts, Moved: handovers.AddressMoved, Ringing: handovers.Ringing, Serve: s.serve,
-		AtStandby: s.atStandby, Returns: s.addressReturns,
+		InUse: handovers.Uses, AtStandby: s.atStandby, SiteAlive: s.siteAlive,
 		Listen: func(a netip.Addr) error { return c.Endpoint().ListenService(a) }, Clock: c.Clock, Logger: logger,
 	}
 	if len(c.Addresses) > 0 {
