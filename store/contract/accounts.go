@@ -1,8 +1,11 @@
 package contract
 
 import (
+	"fmt"
 	"math"
+	"slices"
 	"sync/atomic"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -13,6 +16,7 @@ var accountTests = []test{
 	{"EditsOfAnAccountLeaveTheRest", testAccountEdits},
 	{"AccountsThatLookAlike", testAlike},
 	{"BalanceIsTheSumOfEntries", testLedger},
+	{"LedgerIsInTheOrderOfPosting", testLedgerOrder},
 	{"ParallelEntriesAddUp", testParallelEntries},
 	{"MoneyOutOfRangeIsRefused", testMoneyRange},
 }
@@ -117,6 +121,43 @@ func testLedger(f *fixture) {
 	f.is(err, store.ErrNotFound)
 	_, err = f.s.ListEntries(ctx, everything, "nobody", store.Page{})
 	f.is(err, store.ErrNotFound)
+}
+
+// A payment system brings its own ids, which do not sort by time.
+func testLedgerOrder(f *fixture) {
+	want, err := f.s.ListEntries(f.Context(), f.own, f.account.ID, store.Page{})
+	f.must(err)
+	at := time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) // after the opening entry, whose id has the real time
+	for i, first := range "f7-0c---777-ab" { // the first digit of a client's id, or - for a node's id
+		if first != 'b' { // the last two have the same time
+			at = at.Add(time.Millisecond)
+		}
+		id := fmt.Sprintf("%c%07d-0000-4000-8000-000000000000", first, i)
+		if ms := at.UnixMilli(); first == '-' {
+			id = fmt.Sprintf("%08x-%04x-7000-8000-000000000000", ms>>16, ms&0xffff)
+		}
+		e, err := f.s.PostEntry(f.Context(), store.LedgerEntry{ID: store.EntryID(id), AccountID: f.account.ID, At: at,
+			Kind: store.EntryTopUp, Amount: money.Unit, Author: "ann"})
+		f.must(err)
+		want = append(want, e)
+	}
+	for _, newest := range []bool{false, true} {
+		for _, limit := range []int{1, 2, 3, 100} {
+			var got []store.LedgerEntry
+			for page := (store.Page{Newest: newest, Limit: limit}); len(got) <= len(want); {
+				entries, err := f.s.ListEntries(f.Context(), f.own, f.account.ID, page)
+				f.must(err)
+				if got = append(got, entries...); len(entries) < limit {
+					break
+				}
+				page.After = string(entries[limit-1].ID)
+			}
+			if newest {
+				slices.Reverse(got)
+			}
+			f.equal(got, nil, want)
+		}
+	}
 }
 
 func testParallelEntries(f *fixture) {

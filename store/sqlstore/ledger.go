@@ -129,24 +129,3 @@ func (s *Store) amendTrail(ctx context.Context, audit store.TrailEntry, posted s
 func entryRow(e store.LedgerEntry) []any {
 	return []any{e.ID, e.AccountID, micros(e.At), storedKind(e.Kind), e.Amount, e.Balance, e.XDR, e.Reason, e.Author, e.Kind.Book()}
 }
-
-func (s *Store) ListEntries(ctx context.Context, sc store.Scope, id store.AccountID, p store.Page) ([]store.LedgerEntry, error) {
-	if _, err := s.Account(ctx, sc, id); err != nil {
-		return nil, err
-	}
-	var w where
-	w.and("account_id = ?", id)
-	// The subquery keeps the record's other columns from hiding the entry's.
-	const withRecords = `ledger_entry LEFT JOIN (SELECT id AS record_id, service, caller, called, room_name, concealed FROM xdr) AS charged
-		ON record_id = xdr_id`
-	const columns = entryColumns + `,
-		COALESCE(service, ''), COALESCE(caller, ''), COALESCE(called, ''), COALESCE(room_name, ''), COALESCE(concealed, 0)`
-	return list(ctx, s, "ledger of account "+string(id), func(r scanner) (store.LedgerEntry, error) {
-		var x store.XDR
-		e, err := scanEntry(beside{r, []any{&x.Service, &x.Caller, &x.Called, &x.RoomName, &x.Concealed}})
-		if e.Reason == x.Service.Reason() { // that of an earlier release has the parties in it
-			e.Parties = store.PartiesOf(sc.ShownRecord(x))
-		}
-		return e, err
-	}, columns, withRecords, w, p)
-}
