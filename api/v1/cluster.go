@@ -135,7 +135,7 @@ func (s NodeStatus) ServiceAddresses() []ServiceAddress {
 	return s.Continuity.ServiceAddresses
 }
 
-// Failover counts what has become of a node's calls when it failed, stalled, drained or stopped. Each call is counted at one node.
+// Failover counts what has become of a node's calls when it failed, stalled or stopped. Each call is counted at one node.
 type Failover struct {
 	Node    string    `json:"node" doc:"The node that had the calls"`
 	Moved   int       `json:"moved" doc:"Calls that continue at the reporting node"`

@@ -13,6 +13,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/ending"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/cluster/envelope"
@@ -54,6 +55,8 @@ type Snapshot struct {
 	Forked bool `json:"Forked,omitempty"`
 	// Migration is set if the call has come from another site, or may go to one.
 	Migration Migration `json:"Migration,omitzero"`
+	// Handover is set while the call's node hands it over. A node of 0.2.0 neither sets nor reads it.
+	Handover ownership.Reason `json:"HandoverReason,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.

@@ -62,6 +62,8 @@ type NodeRun struct {
 	Heard     time.Time // its last sign of life, by this node's clock; zero if this node has had none
 	Alive     bool
 	Restarted bool // a later run of the node is alive
+	// FailedAgain is set if a later run of the node has failed.
+	FailedAgain bool
 }
 
 // Failover saves the checkpoints of a call, and moves the call between nodes as package ownership decides.
@@ -97,10 +99,11 @@ type mark struct {
 	leg      leg.Mark
 	reserved money.Amount
 	stays    int
+	handover ownership.Reason
 }
 
 func (f *Failover) mark(of leg.Mark) mark {
-	m := mark{leg: of}
+	m := mark{leg: of, handover: f.handover.reason()}
 	for stay := range f.call.Charge.stays {
 		m.reserved += stay.Reserved()
 		m.stays++
@@ -137,6 +140,7 @@ func (f *Failover) encode() ([]byte, error) {
 	s.Absent, s.Answering = f.absence(), f.answering.unacknowledged()
 	f.site.saving(&s)
 	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
+	s.Handover = f.saved.handover
 	return f.call.checkpoint(s)
 }
 

@@ -120,6 +120,41 @@ type handover struct {
 	round   uint32      // of Handovers, as last seen
 	calling atomic.Bool // see Calling
 	flow    PhoneFlow   // its phone's other flow at the last offer
+	// unreached is the reason of an offer that has not reached the endpoint, until the call has been counted as kept.
+	unreached ownership.Reason
+}
+
+func (h *handover) reason() ownership.Reason {
+	return h.call.Failover.owner().Reason(h.call.Node.Handovers.mode())
+}
+
+// step passes an event that may start a handover. If the call stays, its checkpoint loses the reason, so that a failover counts as one.
+func (h *handover) step(e ownership.Event) {
+	f := &h.call.Failover
+	if f.step(e); f.saved.handover != "" {
+		f.saveChanges()
+	}
+}
+
+// goesOn reports whether a node keeps running after a handover for a reason. Such a handover is part of no Incident.
+func goesOn(r ownership.Reason) bool { return r != "" && r != ownership.ForStop }
+
+// origin describes for the trace where a call comes from. Only that of a handover has a comma, by which a call's story tells them apart.
+func (s *Snapshot) origin() string {
+	from := "from node " + s.Call.Node.Node
+	switch s.Handover {
+	case "":
+		return from
+	case ownership.ForOverload:
+		return from + ", which was overloaded"
+	case ownership.ForDrain:
+		return from + ", which was draining"
+	case ownership.ForStop:
+		return from + ", which was stopping"
+	case ownership.ForAddress:
+		return from + ", with its service address"
+	}
+	return from + ", which handed it over"
 }
 
 // ready returns the work after a wake-up by Handovers, or nil.
@@ -141,7 +176,7 @@ func (h *handover) ready() func() {
 func (h *handover) tick() {
 	c := h.call
 	h.noteCalling()
-	c.Failover.step(ownership.HandoverTick{CanMove: c.Node.Handovers.mode() == ownership.Draining && c.Emit(CanMove{})})
+	h.step(ownership.HandoverTick{CanMove: c.Node.Handovers.mode() == ownership.Draining && c.Emit(CanMove{})})
 }
 
 func (h *handover) noteCalling() {
@@ -166,7 +201,7 @@ func (h *handover) exit() ownership.Exit {
 // Shed hands the call over to another node to reduce the load, if the caller loses nothing by it.
 func (f *Failover) Shed() {
 	if f.call.Emit(CanMove{}) {
-		f.step(ownership.Overloaded{})
+		f.handover.step(ownership.Overloaded{})
 	}
 }
 
@@ -182,6 +217,7 @@ func (h *handover) offer(e ownership.Offer) ownership.OfferResult {
 	case err == nil:
 		return ownership.Moved
 	case errors.Is(err, custody.ErrNotReached):
+		h.unreached = h.reason()
 		return ownership.NotReached
 	}
 	return ownership.NoTaker

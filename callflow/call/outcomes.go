@@ -8,6 +8,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -53,7 +54,14 @@ type Totals struct {
 	Taken     uint64 // calls that another node has taken from this one
 }
 
-// Incident has the counts for the latest failure, stall or stop of a node.
+// note counts the outcome of a takeover or an offer.
+func (t *Totals) note(o outcome) {
+	if t.add(o); o == lost {
+		t.Unreached++
+	}
+}
+
+// Incident has the counts for the latest failure, stall or stop of a node. Of other handovers it has only the lost calls.
 type Incident struct {
 	Counts
 	Node          string
@@ -62,11 +70,17 @@ type Incident struct {
 	Since, Latest time.Time
 
 	revived map[store.CallID]bool
-	foreign *foreignRun // nil for a node of this site
+	foreign *runID // nil for a node of this site
+	// stopped is the run whose stop has handed stopMoved of the calls over.
+	stopped   runID
+	stopMoved uint64
 }
 
-// foreignRun is the run of another site's node.
-type foreignRun struct {
+// forgetStop takes out the calls that a stop has moved, because the incident is now about a later run of the node.
+func (i *Incident) forgetStop() { i.Moved, i.stopMoved = i.Moved-i.stopMoved, 0 }
+
+// runID names one run of a node.
+type runID struct {
 	node        store.Place
 	incarnation int64
 }
@@ -102,23 +116,36 @@ func (o *Outcomes) Incidents() (list []Incident) {
 }
 
 // begin notes an attempt to take a call over from a node. Call done once.
-func (o *Outcomes) begin(node string) (done func(outcome)) {
-	o.update(node, func(i *Incident) { i.Pending++ })
+func (o *Outcomes) begin(of runID, why ownership.Reason) (done func(outcome)) {
+	node := of.node.Node
+	if goesOn(why) {
+		return func(result outcome) { o.count(node, why, result) }
+	}
+	o.update(node, func(i *Incident) {
+		if i.Pending++; of.incarnation > i.stopped.incarnation {
+			i.forgetStop()
+		}
+	})
 	return func(result outcome) {
 		o.update(node, func(i *Incident) {
 			i.Pending--
 			i.add(result)
-			o.totals.add(result)
-			if result == lost {
-				o.totals.Unreached++
+			o.totals.note(result)
+			if why == ownership.ForStop && result == moved {
+				i.stopped, i.stopMoved = of, i.stopMoved+1
 			}
 		})
 	}
 }
 
-// count notes the outcome for a call of this node, which has that name.
-func (o *Outcomes) count(node string, result outcome) {
-	o.update(node, func(i *Incident) { i.add(result); o.totals.add(result) })
+// count notes the outcome for a call of a node.
+func (o *Outcomes) count(node string, why ownership.Reason, result outcome) {
+	if !goesOn(why) || result == lost {
+		o.update(node, func(i *Incident) { i.add(result) })
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.totals.note(result)
 }
 
 // Revived notes a call that a node of that name keeps after another one has given it up. It may be called repeatedly.
@@ -134,17 +161,20 @@ func (o *Outcomes) Revived(node string, id store.CallID) {
 
 // expectForeign notes the run of another site's node whose calls are about to be taken over.
 func (o *Outcomes) expectForeign(node store.Place, incarnation int64) {
-	o.update(node.Node, func(i *Incident) { i.foreign = &foreignRun{node, incarnation} })
+	o.update(node.Node, func(i *Incident) { i.foreign = &runID{node, incarnation} })
 }
 
 // Review corrects the incidents of other sites' nodes that have only stalled, or were cut off. A standby site does not end a call that
-// it cannot reach, so such a node still has it.
+// it cannot reach, so such a node still has it. It also keeps a stop apart from a failure of the node's next run.
 func (o *Outcomes) Review(run func(store.Place, int64) NodeRun) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, i := range o.incidents {
 		if f := i.foreign; f != nil && run(f.node, f.incarnation).Heard.After(i.Latest) {
 			i.Kept, i.Lost = i.Kept+i.Lost, 0
+		}
+		if i.stopMoved > 0 && run(i.stopped.node, i.stopped.incarnation).FailedAgain {
+			i.forgetStop()
 		}
 	}
 }

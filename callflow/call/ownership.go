@@ -134,7 +134,8 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		c.Leg.Takeover().SkipVersions()
 		f.site.fence(e.Leap)
 	case ownership.ReportKept:
-		c.Node.Outcomes.count(c.Node.Place.Node, kept)
+		c.Node.Outcomes.count(c.Node.Place.Node, f.handover.unreached, kept)
+		f.handover.unreached = ""
 		c.Log().Info("call stays at this node: another node has not reached its endpoint")
 		c.Step("take-over", "kept", "another node has not reached the caller")
 	case ownership.Offer:

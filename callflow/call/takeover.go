@@ -67,7 +67,7 @@ type takeover struct {
 // run is decide for an answered call, whose outcome is counted and reported.
 func (t *takeover) run() {
 	c, m := t.call, t.saved.Migration
-	count := c.Node.Outcomes.begin(t.saved.Call.Node.Node)
+	count := c.Node.Outcomes.begin(runID{t.saved.Call.Node, t.saved.Run}, t.saved.Handover)
 	defer func() { t.attempted.Set(); count(t.outcome) }()
 	if m.pending() {
 		t.report = c.Node.Replication.Adopter.Attempt(c.Row.ID, m)
@@ -152,7 +152,7 @@ func (t *takeover) reached() {
 	}
 	c.Charge.takenOver()
 	c.beginReception()
-	c.Step("take-over", OK, "from node "+s.Call.Node.Node)
+	c.Step("take-over", OK, s.origin())
 	c.Flush()
 	c.Leg.Attach()
 	c.Failover.Save()
@@ -176,7 +176,11 @@ func (t *takeover) unreached(hungUp bool) {
 		c.Row.Cause = store.CauseHangup
 		c.Step("take-over", Failed, "the caller has hung up")
 	} else {
-		c.Step("take-over", Failed, t.refusal()+" after the loss of node "+s.Call.Node.Node)
+		after := "the loss of node " + s.Call.Node.Node
+		if s.Handover != "" {
+			after = "its handover " + s.origin()
+		}
+		c.Step("take-over", Failed, t.refusal()+" after "+after)
 		defer t.sendBye()
 	}
 	// If that node failed before this one started, only its own journal knows how long the stay lasted, and its next run settles it.

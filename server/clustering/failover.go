@@ -25,7 +25,8 @@ func (c *Cluster) Replication() call.Replication {
 		Run: func(node store.Place, run int64) call.NodeRun {
 			m, _ := c.View.Find(node.Site, node.Node)
 			return call.NodeRun{Heard: c.gossip.LastHeard(node.Site, node.Node, uint64(run)),
-				Alive: m.Alive && m.Incarnation == uint64(run), Restarted: m.Alive && m.Incarnation > uint64(run)}
+				Alive: m.Alive && m.Incarnation == uint64(run), Restarted: m.Alive && m.Incarnation > uint64(run),
+				FailedAgain: !m.Alive && !m.Left && m.Incarnation > uint64(run)}
 		},
 	}
 }

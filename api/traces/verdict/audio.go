@@ -155,8 +155,11 @@ func faultless(legs []v1.CallLeg) []string {
 		return []string{sentence("the audio quality of %s is unknown", parties(unmeasured))}
 	}
 	since := ""
-	if slices.ContainsFunc(legs, isPartlyMeasured) {
+	if i := slices.IndexFunc(legs, isPartlyMeasured); i >= 0 {
 		since = " after the failover, and is unknown before it"
+		if step, _ := lastStep(legs[i], "take-over", "ok"); isHandover(step) {
+			since = " after the move to another node, and is unknown before it"
+		}
 	}
 	unreported := only(legs, func(l v1.CallLeg) bool { return !is(l.Audio.Outbound, mediastats.Good) })
 	if len(unreported) == 0 {

@@ -47,7 +47,9 @@ func events(l v1.CallLeg) (notes []string) {
 		at := "at " + s.At.UTC().Format(time.TimeOnly) + " UTC"
 		switch s.Step + " " + s.Outcome {
 		case "take-over ok":
-			if isAnswered(l) {
+			if isHandover(s) {
+				notes = append(notes, fmt.Sprintf("%s, the leg of %s was moved %s", at, l.Party, s.Detail))
+			} else if isAnswered(l) {
 				notes = append(notes, fmt.Sprintf("%s, the leg of %s failed over %s", at, l.Party, s.Detail))
 			}
 		case "transfer ok":
@@ -62,6 +64,9 @@ func events(l v1.CallLeg) (notes []string) {
 	}
 	return notes
 }
+
+// isHandover reports whether a step "take-over" gives a reason after the node's name. That of a failover does not.
+func isHandover(s v1.CallStep) bool { return strings.Contains(s.Detail, ", ") }
 
 // charge explains the amount of a usage record by its rate.
 func charge(x v1.XDR, account string) string {

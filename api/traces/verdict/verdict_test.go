@@ -54,6 +54,10 @@ func TestVerdicts(t *testing.T) {
 			bob.Audio.Seconds, bob.Steps = 5, []v1.CallStep{{Step: "take-over", Outcome: "ok"}}
 		},
 			hungUp + "The audio was good in both directions after the failover, and is unknown before it."},
+		{func(_, bob *v1.CallLeg) {
+			bob.Audio.Seconds, bob.Steps = 5, []v1.CallStep{{Step: "take-over", Outcome: "ok", Detail: "from node m1, which was draining"}}
+		},
+			hungUp + "The audio was good in both directions after the move to another node, and is unknown before it."},
 		{func(ann, bob *v1.CallLeg) { ann.Audio.Inbound, bob.Audio.Outbound = lossy(0.2), lossy(0.22) }, hungUp + poor},
 		{func(ann, bob *v1.CallLeg) { ann.Audio.Inbound, bob.Audio.Outbound = lossy(0.2), lossy(0.5) },
 			hungUp + poor + " The audio to the phone of bob was poor, by its own reports: 50 % of the packets were lost or late, MOS 2.0."},
@@ -82,5 +86,18 @@ func TestWrongPassword(t *testing.T) {
 	ann.Steps = []v1.CallStep{{Step: "digest", Outcome: "refused", Detail: screening.Wrong.String()}}
 	if got := Of([]v1.CallLeg{ann}); got != "We refused the phone of ann with 401: its password or its user name is wrong." {
 		t.Error(got)
+	}
+}
+
+func TestANoteSaysWhyALegHasMoved(t *testing.T) {
+	for detail, want := range map[string]string{
+		"from node m3":                       "failed over from node m3.",
+		"from node m3, which was overloaded": "was moved from node m3, which was overloaded.",
+	} {
+		ann := talked("ann", "in", "hangup")
+		ann.Steps = []v1.CallStep{{At: began, Step: "take-over", Outcome: "ok", Detail: detail}}
+		if got := Notes([]v1.CallLeg{ann}, nil); len(got) != 1 || got[0] != "At 10:00:00 UTC, the leg of the phone of ann "+want {
+			t.Errorf("%q, want %q", got, want)
+		}
 	}
 }

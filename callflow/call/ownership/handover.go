@@ -26,6 +26,38 @@ type handover struct {
 	closedAt  time.Time // when the stop closed the phone's connection, or zero
 }
 
+// Reason is why a node hands a call over. It is empty for a failover. Its values are a format between nodes.
+type Reason string
+
+// The reasons.
+const (
+	ForOverload Reason = "overload"
+	ForDrain    Reason = "drain"
+	ForStop     Reason = "stop"
+	ForAddress  Reason = "address" // the call follows its service address
+)
+
+const (
+	nodeOverloaded = "this node is overloaded"
+	nodeStops      = "this node stops"
+	addressMoved   = "its service address has moved"
+)
+
+// Reason returns why the call is being handed over, or "" if it is not.
+func (m *Machine) Reason(mode Mode) Reason {
+	switch h := &m.handover; {
+	case m.state != Offering:
+		return ""
+	case h.final || mode == Leaving:
+		return ForStop
+	case mode == Staying && h.why == addressMoved:
+		return ForAddress
+	case mode == Staying && h.why == nodeOverloaded:
+		return ForOverload
+	}
+	return ForDrain
+}
+
 // Tried reports whether the call has had its chance to move in a mode.
 func (m *Machine) Tried(mode Mode) bool { return m.handover.tried == mode && m.state != Offering }
 
@@ -42,7 +74,7 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 	awaitsAddress := f.Address.Used && !f.Exit.Evacuates && (f.Mode == Draining || f.Address.Missing)
 	switch {
 	case f.Address.Holder != "":
-		return m.give(f, "its service address has moved", f.Address.Holder)
+		return m.give(f, addressMoved, f.Address.Holder)
 	case f.Mode == Staying:
 		h.stuck, h.unreached = false, false
 	case !m.Answered(), f.Mode == Draining && m.settling(f), awaitsAddress && f.Mode == Leaving && !f.Releasing:
@@ -127,8 +159,6 @@ func (m *Machine) disconnected(f Facts, hadConnection bool) []Effect {
 	}
 	return m.lastResort(f)
 }
-
-const nodeStops = "this node stops"
 
 func (m *Machine) timeUp(f Facts) []Effect {
 	m.handover.final = f.Movable

@@ -85,7 +85,7 @@ func (m *Machine) Step(f Facts, event Event) []Effect {
 	case HandoverTick:
 		return m.watchHandover(f, e.CanMove)
 	case Overloaded:
-		return m.offer(f, "this node is overloaded")
+		return m.offer(f, nodeOverloaded)
 	case TimeUp:
 		return m.timeUp(f)
 	case Disconnected:
