@@ -104,8 +104,7 @@ const decryption = "decrypt"
 
 // advice maps substrings of memberlist's messages to hints for the operator.
 var advice = []struct{ part, text string }{
-	{`stream with unacceptable label ""`, "gossip connection failed before its cluster label arrived: the other node or this one was " +
-		"too slow, or the other cluster has no name"},
+	{`unacceptable label ""`, "data that is no gossip of a cluster arrives at this port: correct the port at its sender"},
 	{"unacceptable label", "gossip from another cluster, or from the other pool, arrives at this port: correct the sender's cluster " +
 		"name or the port in its seeds"},
 	{decryption, "gossip decryption failed: give the sender the cluster's key, or add its key here"},

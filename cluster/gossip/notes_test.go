@@ -1,6 +1,9 @@
 package gossip
 
 import (
+	"errors"
+	"io"
+	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -60,16 +63,27 @@ func TestWarningsAreNotRepeated(t *testing.T) {
 	})
 }
 
-// A connection that was given up before it was used is not taken for another cluster.
+// A connection that was given up before it was used is no reason to warn, unlike one that brings something else than gossip.
 func TestConnectionThatSaidNothing(t *testing.T) {
-	log := &testLog{}
-	n := startNotes(log.logger())
-	l := &memberlistLog{n}
-	if _, err := l.Write([]byte("[ERR] memberlist: discarding stream with unacceptable label \"\": from=127.0.0.1:1\n")); err != nil {
-		t.Error(err)
-	}
-	n.stop()
-	if log.has("correct the sender's cluster name") || !log.has("connection failed before its cluster label") {
-		t.Errorf("%s", log.text.String())
+	for sent, warns := range map[string]bool{"": false, "GET": true} {
+		c, log := config("a", 1, newCuts()), &testLog{}
+		c.Logger = log.logger()
+		g, err := Start(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		conn, err := net.Dial("tcp", localSeed(g))
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = io.WriteString(conn, sent)
+		err = errors.Join(err, conn.(*net.TCPConn).CloseWrite())
+		_, _ = io.ReadAll(conn) // the node closes it after its verdict, perhaps by a reset
+		if err = errors.Join(err, conn.Close(), g.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if log.has("[WARN]") != warns || log.has("no gossip of a cluster") != warns {
+			t.Errorf("after %q:\n%s", sent, log.text.String())
+		}
 	}
 }

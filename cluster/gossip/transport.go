@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log"
 	"net"
 	"net/netip"
@@ -78,11 +79,28 @@ func (s *sockets) accept(ctx context.Context) {
 			continue
 		}
 		select {
-		case s.streams <- conn:
+		case s.streams <- &accepted{Conn: conn}:
 		case <-ctx.Done():
 			conn.Close()
 		}
 	}
+}
+
+var errUnused = errors.New("the connection was closed before it was used")
+
+// accepted tells a connection that brings nothing from one without a label, which memberlist reports alike. The former is normal: a
+// member gives up its fallback ping when the probe's few milliseconds are over, and conclave doctor only checks that the port is open.
+type accepted struct {
+	net.Conn
+	used bool
+}
+
+func (c *accepted) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if c.used = c.used || n > 0; !c.used && errors.Is(err, io.EOF) {
+		err = errUnused
+	}
+	return n, err
 }
 
 func (s *sockets) receive(ctx context.Context) {
