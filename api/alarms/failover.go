@@ -132,7 +132,8 @@ func refusedAlarms(sites []v1.SiteDetail) []v1.Alarm {
 			"Start the current primary, or wait for its restore. Only if it is permanently lost: "+
 				"conclave adopt-database, which discards its changes."),
 		readOnly.alarm(true, fmt.Sprintf("The database servers reachable from %s are read-only.", readOnly.names()),
-			"Start the primary, or promote a replica."),
+			"If a cluster manager such as Patroni runs, wait: it promotes a replica by itself. "+
+				"Otherwise check the primary and its firewall, and start it or promote a replica."),
 		problems[v1.StoreOldSchema].alarm(true, "The database lacks tables, as after restoring a backup from before an upgrade.",
 			"When the restore is complete, restart one node. It migrates the database."),
 		problems[v1.StoreHeld].alarm(true, "The database is restored, and is not used while the replay is held.",

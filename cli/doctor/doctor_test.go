@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -161,6 +162,32 @@ func TestOfACluster(t *testing.T) {
 		if strings.Contains(f.Found, "secret") {
 			t.Errorf("it tells the password: %+v", f)
 		}
+	}
+}
+
+// A replica that answers is no reason to promote it while the primary may only be behind a firewall.
+func TestAServerThatDoesNotAnswerComesFirst(t *testing.T) {
+	replica, err := url.Parse(postgres.NewProxy(t, postgres.Start(t)).DSN())
+	if err != nil {
+		t.Fatal(err)
+	}
+	silent, err := net.Listen("tcp", "127.0.0.1:0") // it never accepts, so a connection times out
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer silent.Close()
+	timesOut, refuses := silent.Addr().String(), loopback.Address(loopback.Ports(t, 1))
+	replica.RawQuery = "default_transaction_read_only=on&connect_timeout=2"
+	for hosts, fix := range map[string]string{
+		replica.Host:                  "name the primary in --store;",
+		timesOut + "," + replica.Host: "check the server and the firewall at " + timesOut + ";",
+		replica.Host + "," + refuses:  "check the server and the firewall at " + refuses + ";",
+	} {
+		p := &examination{config: config(t)}
+		p.places.Store = strings.Replace(replica.String(), replica.Host, hosts, 1)
+		p.config.Storage.Store = p.places.Store
+		database(t.Context(), p)
+		expect(t, p.findings, "database", Error, fix, "Patroni promotes a replica by itself")
 	}
 }
 

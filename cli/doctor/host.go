@@ -95,30 +95,11 @@ func syncTime(dir string) (time.Duration, error) {
 	return took[syncs/2].Round(10 * time.Microsecond), nil
 }
 
-// limits checks this process's resource limits. A service has those of its unit.
-func limits(_ context.Context, p *examination) {
-	const unit = "; in a systemd unit "
-	need := uint64(spareFiles)
-	if p.places.RTPLast != 0 {
-		need += uint64(p.places.RTPLast) - uint64(p.places.RTPFirst) + 1
-	}
-	var files unix.Rlimit
-	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &files); err != nil {
-		p.add("limits", Warning, "", "open files: %v", err)
-	} else {
-		level := OK
-		if files.Max < need {
-			level = Warning
-		}
-		p.add("limits", level, fmt.Sprintf("ulimit -Hn %d%sLimitNOFILE=%[1]d: otherwise callers are refused",
-			need, unit), "the open file limit is %d; the node needs up to %d", files.Max, need)
-	}
-	if canRaisePriority() {
-		p.add("limits", OK, "", "the audio threads may raise their priority (nice)")
-	} else {
-		p.add("limits", Warning, "ulimit -e 35"+unit+"LimitNICE=-15", "the audio threads may not raise their priority (nice): audio "+
-			"is late when the machine is busy")
-	}
+// limits checks the resource limits of the node's systemd unit, or without one those of this process.
+func limits(ctx context.Context, p *examination) {
+	unit := unitProperties(ctx)
+	p.fileLimit(unit)
+	p.priorityLimit(unit)
 	for _, limit := range []struct{ name, what string }{{"rmem_max", "read"}, {"wmem_max", "sent"}} {
 		most, err := number("/proc/sys/net/core/" + limit.name)
 		if err != nil {
@@ -134,12 +115,56 @@ func limits(_ context.Context, p *examination) {
 	}
 }
 
+const (
+	ofUnit   = " in conclave.service"
+	editUnit = "systemctl edit conclave, and set "
+	// raisedNice is the least priority that serves the audio threads. A resource limit counts down from niceBase.
+	raisedNice, niceBase = -10, 20
+)
+
+func (p *examination) fileLimit(unit map[string]string) {
+	need := uint64(spareFiles)
+	if p.places.RTPLast != 0 {
+		need += uint64(p.places.RTPLast) - uint64(p.places.RTPFirst) + 1
+	}
+	where, fix := ofUnit, editUnit
+	most, found := unitLimit(unit, "LimitNOFILE")
+	if !found {
+		var files unix.Rlimit
+		if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &files); err != nil {
+			p.add("limits", Warning, "", "open files: %v", err)
+			return
+		}
+		most, where, fix = files.Max, "", fmt.Sprintf("ulimit -Hn %d; in a systemd unit ", need)
+	}
+	level := OK
+	if most < need {
+		level = Warning
+	}
+	p.add("limits", level, fmt.Sprintf("%sLimitNOFILE=%d: otherwise callers are refused", fix, need),
+		"the open file limit%s is %d; the node needs up to %d", where, most, need)
+}
+
+func (p *examination) priorityLimit(unit map[string]string) {
+	limit, found := unitLimit(unit, "LimitNICE")
+	may, where, fix := limit >= niceBase-raisedNice || unitGrants(unit, "CAP_SYS_NICE"), ofUnit, editUnit
+	if !found {
+		may, where, fix = canRaisePriority(), "", "ulimit -e 35; in a systemd unit "
+	}
+	if may {
+		p.add("limits", OK, "", "the audio threads may raise their priority (nice)%s", where)
+	} else {
+		p.add("limits", Warning, fix+"LimitNICE=-15",
+			"the audio threads may not raise their priority (nice)%s: audio is late when the machine is busy", where)
+	}
+}
+
 // canRaisePriority reports whether a thread may raise its priority, as the media engine does.
 func canRaisePriority() bool {
 	may := make(chan bool)
 	go func() {
 		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
-		may <- unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), -10) == nil
+		may <- unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), raisedNice) == nil
 	}()
 	return <-may
 }
@@ -153,8 +178,17 @@ func number(file string) (int, error) {
 }
 
 // kernel checks the kernel features that benefit the node.
-func kernel(_ context.Context, p *examination) {
-	if err := uring.Probe(); err != nil {
+func kernel(ctx context.Context, p *examination) { p.uring(unitProperties(ctx), uring.Probe()) }
+
+// uring judges the result of a probe. The rings count as locked memory, of which the node's unit may allow more than this process has.
+func (p *examination) uring(unit map[string]string, err error) {
+	var own unix.Rlimit
+	limit, _ := unitLimit(unit, "LimitMEMLOCK")
+	if errors.Is(err, unix.ENOMEM) && unix.Getrlimit(unix.RLIMIT_MEMLOCK, &own) == nil && limit > own.Cur {
+		p.add("kernel", OK, "", "io_uring was not tested, because this shell may lock less memory than conclave.service")
+		return
+	}
+	if err != nil {
 		p.add("kernel", Warning, "sysctl kernel.io_uring_disabled must be 0, the kernel 6.1 or later, and neither a container's "+
 			"seccomp profile nor ulimit -l may block it",
 			"io_uring is unavailable, so callers with a port of their own cost more CPU: %v", err)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -47,12 +49,19 @@ func database(ctx context.Context, p *examination) {
 	}
 	known, _ := storage.KnownGeneration(p.config.DataDir) // a user who may not read the data directory gets the other checks
 	s, err := sqlstore.Open(ctx, p.places.Store, sqlstore.WithGeneration(known))
+	if silent := silentServers(err); len(silent) > 0 && (errors.Is(err, store.ErrReadOnly) || errors.Is(err, store.ErrSuperseded)) {
+		p.add("database", Error, "check the server and the firewall at "+strings.Join(silent, ", ")+"; if the "+
+			"primary is lost, a cluster manager such as Patroni promotes a replica by itself: docs/guides/recover.md",
+			"no response from %s, and no other server is the primary: %v", strings.Join(silent, ", "), err)
+		return
+	}
 	if errors.Is(err, store.ErrSuperseded) {
 		p.add("database", Error, "point --store to the current primary: docs/operator/database-failover.md", "%v", err)
 		return
 	}
 	if errors.Is(err, store.ErrReadOnly) {
-		p.add("database", Error, "name the primary in --store, or promote this replica: docs/guides/recover.md", "%v", err)
+		p.add("database", Error, "name the primary in --store; if it is lost, a cluster manager such as Patroni promotes a replica by "+
+			"itself, and without one you do: docs/guides/recover.md", "%v", err)
 		return
 	}
 	if err != nil {
@@ -97,6 +106,28 @@ func database(ctx context.Context, p *examination) {
 			localities(ctx, p, s)
 		}
 	}
+}
+
+// silentServers returns the addresses of the servers that have timed out or could not be dialed. The driver joins an error for each
+// attempt, which begins with its address.
+func silentServers(err error) (addresses []string) {
+	if joined, is := err.(interface{ Unwrap() []error }); is {
+		for _, each := range joined.Unwrap() {
+			addresses = append(addresses, silentServers(each)...)
+		}
+		return slices.Compact(addresses)
+	}
+	if err == nil {
+		return nil
+	}
+	address, _, _ := strings.Cut(err.Error(), " ")
+	if _, other := netip.ParseAddrPort(address); other != nil {
+		return silentServers(errors.Unwrap(err))
+	}
+	if _, isNetwork := errors.AsType[net.Error](err); isNetwork { // a context's deadline is one too
+		return []string{address}
+	}
+	return nil
 }
 
 // localities looks for tables of CockroachDB that were left in the primary region.

@@ -82,24 +82,10 @@ func (p *examination) servicePrivileges(ctx context.Context) {
 	}
 }
 
-// unitProperties returns none on a machine without systemd.
-func unitProperties(ctx context.Context) map[string]string {
-	out, _ := exec.CommandContext(ctx, "systemctl", "show", "conclave.service",
-		"--property=LoadState,User,AmbientCapabilities,CapabilityBoundingSet,RestrictAddressFamilies").Output()
-	properties := map[string]string{}
-	for line := range strings.Lines(string(out)) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		properties[name] = value
-	}
-	return properties
-}
-
 // unitLacks returns the capabilities and address families that a unit withholds from the node.
 func unitLacks(unit map[string]string) (lacks []string) {
-	lists := func(list, word string) bool { return slices.Contains(strings.Fields(strings.ToUpper(list)), word) }
-	root := slices.Contains([]string{"", "root", "0"}, unit["User"])
 	for _, c := range []string{"CAP_NET_ADMIN", "CAP_NET_RAW"} {
-		if !lists(unit["CapabilityBoundingSet"], c) || !root && !lists(unit["AmbientCapabilities"], c) {
+		if !unitGrants(unit, c) {
 			lacks = append(lacks, c)
 		}
 	}
