@@ -139,15 +139,20 @@ twice, give the id of the first attempt.`,
 					return fmt.Errorf("generate an id: %w", err)
 				}
 				in.ID = id.String()
+			} else if uuid.Validate(in.ID) != nil {
+				return fmt.Errorf("--id %q is not a UUID; make one with uuidgen or cat /proc/sys/kernel/random/uuid, or leave --id out", in.ID)
 			}
 			var e v1.LedgerEntry
 			if err := client.Send(t, t.node, http.MethodPost, client.Path("accounts", t.args[0], path), in, &e); err != nil {
-				return fmt.Errorf("%w\n(to send it again, add --id %s)", err, in.ID)
+				if client.MayHaveWorked(err) {
+					return fmt.Errorf("%w\n(to send it again, add --id %s)", err, in.ID)
+				}
+				return err
 			}
 			return t.one(e)
 		})}
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "reason for the entry; required for an adjustment")
 	cmd.Flags().StringVar(&in.Currency, "currency", "", "if given, it must be the account's currency")
-	cmd.Flags().StringVar(&in.ID, "id", "", "id of the entry (idempotency key): repeating an id posts no second entry")
+	cmd.Flags().StringVar(&in.ID, "id", "", "`UUID` of the entry (idempotency key): repeating an id posts no second entry")
 	return cmd
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func rulesCommand() *cobra.Command {
@@ -89,12 +90,17 @@ func listUsers(c *connection) *cobra.Command {
 			return table(t.printer, limited[v1.SIPUser](t, "/sip-users", q, 0),
 				"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION FORWARDING",
 				func(v v1.SIPUser) []any {
-					return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension,
-						forwardingOf(v)}
+					return []any{v.Username, phoneRealm(v), cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name,
+						v.Extension, forwardingOf(v)}
 				})
 		})}
 	cmd.Flags().StringVar(&customer, "customer", "", "only SIP users of this `CUSTOMER`: id or name")
 	return cmd
+}
+
+// phoneRealm returns the realm that a user's phones need. In a SIP domain, the API's realm is only a part of the user's key.
+func phoneRealm(v v1.SIPUser) string {
+	return store.SIPUser{Username: v.Username, Realm: v.Realm}.DigestRealm()
 }
 
 // phonesOf lists the locations of a user's phones in one line.

@@ -18,8 +18,9 @@ func showCall(c *connection) *cobra.Command {
 	var sip, steps bool
 	cmd := &cobra.Command{Use: "show ID|CALL-ID|USER|NUMBER", Short: "Explain a call: its verdict, legs, audio, charges and steps",
 		Args: cobra.ExactArgs(1),
-		Long: `Shows a call with all its legs. Name it by the id or the SIP Call-ID of any leg. For a SIP user
-or a number it shows the latest call; "calls list" finds earlier ones.`,
+		Long: `Shows a call with all its legs. Name it by the id or the SIP Call-ID of any leg, or by the id of a
+usage record, as the ledger shows it. For a SIP user or a number it shows the latest call;
+"calls list" finds earlier ones.`,
 		Example: `  conclave calls show alice
   conclave calls show "+49 89 123456"
   conclave calls show a84b4c76e66710@192.0.2.7 --sip`,
@@ -54,7 +55,7 @@ or a number it shows the latest call; "calls list" finds earlier ones.`,
 	return cmd
 }
 
-// findCall returns the leg with an id, or else the latest that a search finds. A Call-ID may look like an id or a number.
+// findCall returns the leg with an id or a usage record, or else the latest that a search finds. A Call-ID may look like an id or a number.
 func findCall(t task, text string) (v1.CallTrace, error) {
 	get := func(id string) (v1.CallTrace, error) {
 		return client.Get[v1.CallTrace](t, t.node, client.Path("calls", id), nil)
@@ -66,10 +67,21 @@ func findCall(t task, text string) (v1.CallTrace, error) {
 	}
 	if id, invalid := uuid.Parse(text); invalid == nil {
 		v, err := get(id.String())
-		if refused, is := errors.AsType[*client.Error](err); !is || refused.Status != http.StatusNotFound {
+		if !client.IsNotFound(err) {
 			return v, err
 		}
 		missing = err
+		switch record, err := client.Get[v1.XDR](t, t.node, client.Path("xdrs", id.String()), nil); {
+		case err == nil && record.CallID != "":
+			if v, err = get(record.CallID); !client.IsNotFound(err) {
+				return v, err
+			}
+			fallthrough
+		case err == nil:
+			return v, fmt.Errorf("the call of this usage record has no trace that you can see; conclave usage-records show %s shows the record", id)
+		case !isHidden(err):
+			return v, err
+		}
 	}
 	for _, parameter := range []string{"search", "sipCallId"} {
 		q := newQuery()
@@ -85,6 +97,12 @@ func findCall(t task, text string) (v1.CallTrace, error) {
 		}
 	}
 	return v1.CallTrace{}, missing
+}
+
+// isHidden reports whether an error means that an object does not exist, or that the token may not see its kind.
+func isHidden(err error) bool {
+	refused, is := errors.AsType[*client.Error](err)
+	return is && (refused.Status == http.StatusNotFound || refused.Status == http.StatusForbidden)
 }
 
 func printStory(t task, s v1.CallStory) error {

@@ -2,8 +2,10 @@ package cli
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -28,12 +30,28 @@ func Alarms() *cobra.Command {
 			case t.json:
 				return t.encode(v.Alarms)
 			}
-			printStatus(t.w, readStatus(t, v.Alarms))
+			if printAlarms(t.w, v.Alarms); len(v.Alarms) == 0 {
+				printNoAlarms(t.w, readSetup(t))
+			}
 			return nil
 		})}
 	c.flags(cmd)
 	cmd.Flags().BoolVar(&acknowledge, "acknowledge", false, "first acknowledge the alarm that the database lost commits (went back in time)")
 	return cmd
+}
+
+// printNoAlarms says that all is well unless a required step of the setup is open. Scripts look for that sentence, so an optional step
+// that an upgrade adds must not take it away.
+func printNoAlarms(w io.Writer, s clusterStatus) {
+	isMissing := func(step v1.SetupStep) bool { return step.State == v1.StepOpen && !step.Optional }
+	switch {
+	case s.SetupProblem != "":
+		fmt.Fprintf(w, "There are no alarms.\nThe setup could not be checked: %s\n", plain(s.SetupProblem))
+	case s.Setup != nil && slices.ContainsFunc(s.Setup.Steps, isMissing):
+		fmt.Fprintln(w, "There are no alarms.\nThe setup is not finished. conclave status lists its open steps.")
+	default:
+		fmt.Fprintln(w, "All is well.")
+	}
 }
 
 // previewDrain prints a drain's effect on callers.

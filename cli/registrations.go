@@ -3,7 +3,6 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"time"
@@ -70,6 +69,9 @@ func showUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if !t.json {
+			user.Realm = phoneRealm(user)
+		}
 		return t.one(struct {
 			v1.SIPUser
 			LastRefusal v1.RegistrationEvent `json:"lastRefusal,omitzero"`
@@ -82,7 +84,7 @@ func showUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 func lastRefusal(t task, user v1.SIPUser) (last v1.RegistrationEvent, _ error) {
 	path := client.Path("sip-users", user.Username, "registrations")
 	history, err := client.Get[v1.RegistrationHistory](t, t.node, path, url.Values{"realm": {user.Realm}})
-	if refused, is := errors.AsType[*client.Error](err); client.IsNotFound(err) || is && refused.Status == http.StatusForbidden {
+	if isHidden(err) {
 		return last, nil
 	}
 	warnOfGaps(t, "attempts to register", history.Silent, time.Time{})

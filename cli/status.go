@@ -60,13 +60,20 @@ func skipSteps(t task, steps []string, skipped bool) error {
 	return nil
 }
 
-// readStatus adds the checklist to the alarms. It does not fail, because the alarms matter most while the database is unavailable.
-func readStatus(t task, alarms []v1.Alarm) clusterStatus {
-	s := clusterStatus{Alarms: alarms}
+// readSetup reads the checklist. It does not fail, because the alarms matter most while the database is unavailable.
+func readSetup(t task) (s clusterStatus) {
 	if setup, err := client.Get[v1.Setup](t, t.node, "/setup", nil); err == nil {
 		s.Setup = &setup
 	} else if !client.IsNotFound(err) { // a node of an earlier release has no checklist
 		s.SetupProblem = err.Error()
+	}
+	return s
+}
+
+// readStatus adds the checklist and the warnings to the alarms.
+func readStatus(t task, alarms []v1.Alarm) clusterStatus {
+	s := readSetup(t)
+	if s.Alarms = alarms; s.SetupProblem != "" {
 		return s
 	}
 	warnings, err := client.Get[v1.Page[v1.Warning]](t, t.node, "/setup/warnings", nil)
@@ -77,14 +84,18 @@ func readStatus(t task, alarms []v1.Alarm) clusterStatus {
 	return s
 }
 
-func printStatus(w io.Writer, s clusterStatus) {
-	for _, a := range s.Alarms {
+func printAlarms(w io.Writer, alarms []v1.Alarm) {
+	for _, a := range alarms {
 		since := ""
 		if !a.Since.IsZero() {
 			since = "Since " + clock(a.Since) + ". "
 		}
 		fmt.Fprintf(w, "%s\n  %s%s\n", plain(a.What), since, plain(a.Do))
 	}
+}
+
+func printStatus(w io.Writer, s clusterStatus) {
+	printAlarms(w, s.Alarms)
 	for _, warning := range s.Warnings[:min(len(s.Warnings), shownRows)] {
 		object := fmt.Sprintf("%s %q", warning.Kind, warning.Name)
 		if warning.Customer != "" {

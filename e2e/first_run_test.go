@@ -28,10 +28,11 @@ func TestFirstRunChecklist(t *testing.T) {
 	must(t, n.WaitReady(ctx))
 	allSay := func(status, doctor string) {
 		t.Helper()
-		for _, args := range [][]string{{"status"}, {"cluster", "alarms"}} {
-			if out := command(t, ctx, n, args...); !strings.HasPrefix(out, status) {
-				t.Errorf("%v:\n%s", args, out)
-			}
+		if out := command(t, ctx, n, "status"); !strings.HasPrefix(out, status) {
+			t.Errorf("status:\n%s", out)
+		}
+		if out := command(t, ctx, n, "cluster", "alarms"); !strings.Contains(out, status) {
+			t.Errorf("cluster alarms:\n%s", out)
 		}
 		if out := local("doctor", "--sip", n.SIP()); !regexp.MustCompile(doctor).MatchString(out) {
 			t.Errorf("doctor:\n%s", out)

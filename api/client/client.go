@@ -56,6 +56,16 @@ func IsNotFound(err error) bool {
 	return errors.As(err, &e) && e.Status == http.StatusNotFound
 }
 
+var errNoNode = errors.New("cannot connect to a node")
+
+// MayHaveWorked reports whether a request may have been carried out despite its error.
+func MayHaveWorked(err error) bool {
+	if refused, is := errors.AsType[*Error](err); is {
+		return refused.Status >= http.StatusInternalServerError
+	}
+	return !errors.Is(err, errNoNode)
+}
+
 // answerTime is the timeout of all responses but streams.
 const answerTime = time.Minute
 
@@ -181,7 +191,7 @@ func (c *Client) do(ctx context.Context, method, path string, query url.Values, 
 	res, err := c.http.Do(req)
 	if err != nil {
 		if errors.Is(err, syscall.ECONNREFUSED) {
-			return nil, fmt.Errorf("cannot connect to a node at %s; start one with conclave dev, or give its address with --api", c.base.Host)
+			return nil, fmt.Errorf("%w at %s; start one with conclave dev, or give its address with --api", errNoNode, c.base.Host)
 		}
 		return nil, fmt.Errorf("request to the node at %s failed: %w", c.base.Host, explain(err))
 	}
