@@ -129,6 +129,7 @@ func (c legEvents) Tick() {
 	if c.Party.Emergency != nil { // only a party or the long media timeout ends it
 		c.Leg.Dialog().Persist()
 	}
+	c.Leg.KeepAlive()
 	c.Leg.Watch(c.Party.Emergency.Timeout(c.Node.MediaTimeoutOf(c.Answered())), c.Failover.isCutOff)
 	c.Failover.ringing.remind(now)
 	c.Failover.handover.tick()

@@ -73,6 +73,14 @@ func (l *Leg) ServiceAddress() netip.Addr {
 	return netip.Addr{}
 }
 
+// KeepAlive keeps the endpoint's NAT open for SIP. An endpoint at a service address may as well be behind a firewall, and must get the
+// re-INVITE of a failover. Call it about once a second.
+func (l *Leg) KeepAlive() {
+	if d := l.Dialog(); d != nil {
+		d.KeepAlive(l.ServiceAddress().IsValid())
+	}
+}
+
 // useService makes the media follow the signaling to a local address, if that is a service address, or else away from one.
 func (l *Leg) useService(local netip.Addr) {
 	if !l.config.Ports.Service.Has(local) {

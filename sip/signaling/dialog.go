@@ -106,6 +106,7 @@ type Dialog struct {
 	abandoned   bool
 	finished    bool
 	end         End
+	keptAlive   time.Time // see KeepAlive
 
 	farewell   atomic.Pointer[Farewell]
 	persistent atomic.Bool // see Persist
