@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: conclave
     app.kubernetes.io/instance: "munich"
   annotations:
-    checksum/values: "e531926820c62246afdd7d67c98978cfd0534f30ba1f3c21e8464c317a0b7a53"
+    checksum/values: "a03fc79a0c440c1e02839e54606dc72fac7f8d713e20f1d890a421983e658b04"
 spec:
   serviceName: "munich"
   replicas: 3

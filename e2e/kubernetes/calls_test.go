@@ -66,7 +66,18 @@ type traffic struct {
 }
 
 func (s *site) sip(pod string) netip.AddrPort {
-	return netip.AddrPortFrom(netip.MustParseAddr(s.pod(pod).Status.PodIP), 5060)
+	address := s.pod(pod).Status.PodIP
+	if s.serviceAddresses {
+		address = "10.9.0.15" + strings.TrimPrefix(pod, "munich-") // as in upgradeValues
+		s.Until(pod+" to serve its address", func() error {
+			m, err := s.metrics(pod)
+			if err == nil && m["conclave_service_addresses"] == 0 {
+				return errors.New("it serves none")
+			}
+			return err
+		})
+	}
+	return netip.AddrPortFrom(netip.MustParseAddr(address), 5060)
 }
 
 // during makes calls, causes an event, and checks what the callers heard and what they pay. Both parties of the two-party call use the
@@ -164,7 +175,7 @@ func (t *traffic) checkGaps(what string, since time.Time) {
 		var heard time.Time
 		line := listener.Timeline()
 		for _, span := range line.Heard {
-			if span.Tone != speaker.tone {
+			if span.Tone != speaker.tone || span.To.Before(speaker.Answered()) { // an announcement has bits of any tone
 				continue
 			}
 			if !heard.IsZero() && span.From.After(since) {

@@ -2,6 +2,7 @@ package kubernetes
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/testenv"
@@ -15,6 +16,8 @@ func TestCallsSurviveOperations(t *testing.T) {
 	s.during("deleting a pod", (*traffic).deletePod)
 	s.during("draining a machine", (*traffic).drainMachine)
 	s.during("an upgrade", (*traffic).upgrade)
+	s.useServiceAddresses()
+	s.during("restarting all pods", (*traffic).restartPods)
 	s.during("adding and removing a node", (*traffic).scale)
 	s.Await(s.conclave(podNames[0], "cluster alarms -o json") + " | tee /dev/stderr | grep -xF '[]'")
 }
@@ -41,11 +44,12 @@ func (t *traffic) drainMachine() {
 	t.Shell("kubectl uncordon " + old.Spec.NodeName)
 }
 
-// upgradeValues turn on HTTPS and the privileged container. That sets a sysctl of the machine's own network namespace, since the chart's
-// default ones are global.
+// upgradeValues turn on HTTPS, service addresses and the privileged container. That sets a sysctl of the machine's own network namespace,
+// since the chart's default ones are global.
 const upgradeValues = `
 tls: {secret: conclave-tls, hostname: munich}
 ports: {http: 443}
+serviceAddresses: [10.9.0.150, 10.9.0.151, 10.9.0.152, 10.9.0.153]
 env: [{name: CONCLAVE_API_CA, value: /run/conclave/tls.crt}]
 hostSettings:
   enabled: true
@@ -72,7 +76,32 @@ func (t *traffic) upgrade() {
 	t.Shell("kubectl rollout status statefulset munich")
 }
 
-// A fourth node takes a caller, and hands it over when it is removed. The other pods keep running.
+// useServiceAddresses puts the callers behind a firewall that passes only the peers that they have sent to, as a NAT does.
+func (s *site) useServiceAddresses() {
+	s.Shell(`nft 'table inet callers { chain input { type filter hook input priority 0; meta l4proto udp ct state new drop; }; }'`)
+	s.serviceAddresses = true
+	status := s.Shell(`kubectl exec munich-0 -- grep -E '^(Uid|Cap(Prm|Eff)):' /proc/1/status`)
+	if want := "Uid: 7940 7940 7940 7940 CapPrm: 0000000000003000 CapEff: 0000000000003000"; strings.Join(strings.Fields(status), " ") != want {
+		s.Errorf("the node runs with\n%swant its own user, with NET_ADMIN and NET_RAW alone", status)
+	}
+	if out, _ := s.Try(s.conclave("munich-0", "doctor --config /etc/conclave/node.yaml || true")); !strings.Contains(out, "has CAP_NET_ADMIN") {
+		s.Errorf("the doctor does not run as the node does:\n%s", out)
+	}
+}
+
+func (t *traffic) restartPods() {
+	old := map[string]pod{}
+	for _, name := range podNames {
+		old[name] = t.pod(name)
+	}
+	t.Shell("kubectl rollout restart statefulset munich")
+	for _, name := range slices.Backward(podNames) {
+		t.awaitPod(name, old[name])
+	}
+	t.Shell("kubectl rollout status statefulset munich")
+}
+
+// A fourth node takes a caller, and hands it over with its address when it is removed. The other pods keep running.
 func (t *traffic) scale() {
 	const upgrade = "helm upgrade munich deploy/kubernetes/chart --values values.yaml --set nodes="
 	const getPods = "kubectl get pods -o jsonpath={.items[*].metadata.uid}"

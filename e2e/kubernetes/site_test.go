@@ -29,6 +29,8 @@ type site struct {
 	token string
 	logs  map[string]*process.Process // of each pod that has run, by its UID
 	calls int                         // made so far
+
+	serviceAddresses bool // callers use them
 }
 
 // install follows "Install a site" of the README. Buildah and an import take the place of Docker and a registry in its first step.

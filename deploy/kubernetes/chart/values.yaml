@@ -22,6 +22,10 @@ ports:
   cluster: 7940 # the first of four
   rtp: 20000-29999 # eight are enough with hostSettings: docs/concepts/ports.md#rtp-ports
 
+# Free addresses of the machines' network, one for each node in order: docs/operator/service-addresses.md.
+# Without them, a phone on UDP behind a NAT loses its call when its pod stops.
+serviceAddresses: [] # [192.0.2.20, 192.0.2.21, 192.0.2.22]
+
 # HTTPS, secure WebSocket and SIP over TLS. Nodes take a renewed certificate while they run.
 tls:
   secret: "" # of the type kubernetes.io/tls

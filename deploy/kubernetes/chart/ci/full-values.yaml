@@ -3,6 +3,7 @@ nodes: 5
 join: ["192.0.2.10:7940"]
 imagePullSecrets: [{name: registry}]
 ports: {http: 8443, rtp: 20000-20007}
+serviceAddresses: [192.0.2.20, 192.0.2.21, 192.0.2.22, 192.0.2.23, "192.0.2.24,2001:db8::24"]
 tls: {secret: conclave-tls, hostname: paris.conclave.example}
 settings:
   max-calls: 500

@@ -75,7 +75,8 @@ labels:
 {{- define "conclave.validate" -}}
 {{- $owners := dict "site" "site" "node" "site" "founders" "nodes" "join" "join" "store" "store" "store-file" "store"
   "sip" "ports.sip" "sip-tls" "ports.sipTLS" "http" "ports.http" "monitoring" "ports.monitoring" "cluster" "ports.cluster"
-  "rtp" "ports.rtp" "tls-cert" "tls.secret" "tls-key" "tls.secret" "cluster-dir" "clusterSecret" "data" "storage" -}}
+  "rtp" "ports.rtp" "tls-cert" "tls.secret" "tls-key" "tls.secret" "cluster-dir" "clusterSecret" "data" "storage"
+  "service-address" "serviceAddresses" -}}
 {{- $settings := default dict .Values.settings -}}
 {{- $files := default dict .Values.secretFiles -}}
 {{- range $key := keys $settings $files -}}
@@ -96,6 +97,11 @@ labels:
 {{- fail "sip-tls-cert and sip-tls-key belong together: add the other one" -}}
 {{- end -}}
 {{- include "conclave.validatePorts" . -}}
+{{- with .Values.serviceAddresses -}}
+{{- if lt (len .) (int $.Values.nodes) -}}
+{{- fail (printf "serviceAddresses has %d entries for %d nodes: write one for each node" (len .) (int $.Values.nodes)) -}}
+{{- end -}}
+{{- end -}}
 {{- if and .Values.tls.secret (not .Values.tls.hostname) -}}
 {{- fail "tls.hostname is missing: write a name that the certificate has" -}}
 {{- end -}}
@@ -179,6 +185,20 @@ tls-key: /run/conclave/tls.key
 {{- range $key, $value := .Values.settings }}
 {{ $key }}: {{ include "conclave.scalar" $value | quote }}
 {{- end }}
+{{- end }}
+
+{{- /*
+Kubernetes gives capabilities only to root. With service addresses the container therefore starts as root, and this script becomes the
+node's user with the two that it needs. It is first in PATH, so commands of kubectl exec run as the node does.
+*/}}
+{{- define "conclave.launcher" -}}
+#!/bin/sh
+case $CONCLAVE_NODE in
+{{- range $i, $address := .Values.serviceAddresses }}
+{{ include "conclave.site" $ }}-{{ $i }}) export CONCLAVE_SERVICE_ADDRESS={{ $address }} ;;
+{{- end }}
+esac
+exec setpriv --reuid 7940 --inh-caps +net_admin,+net_raw --ambient-caps +net_admin,+net_raw /usr/bin/conclave "$@"
 {{- end }}
 
 {{- define "conclave.unprivileged" -}}

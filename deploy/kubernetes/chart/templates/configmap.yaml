@@ -7,3 +7,7 @@ metadata:
 data:
   node.yaml: | # keys of docs/operator/configuration.md
     {{- include "conclave.config" . | nindent 4 }}
+  {{- if .Values.serviceAddresses }}
+  launcher: |
+    {{- include "conclave.launcher" . | nindent 4 }}
+  {{- end }}

@@ -27,6 +27,9 @@ spec:
         {{- end }}
       annotations:
         checksum/config: {{ include "conclave.configChecksum" . | quote }} # new settings restart the nodes
+        {{- if .Values.serviceAddresses }}
+        checksum/launcher: {{ include "conclave.launcher" . | sha256sum | quote }}
+        {{- end }}
         kubectl.kubernetes.io/default-container: node
         {{- if not .Values.podMonitor.enabled }}
         prometheus.io/scrape: "true"
@@ -96,6 +99,9 @@ spec:
       containers:
         - name: node
           image: {{ quote .Values.image }}
+          {{- if .Values.serviceAddresses }}
+          command: [/usr/local/bin/conclave]
+          {{- end }}
           args: [run, --config, /etc/conclave/node.yaml]
           env:
             - {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -149,10 +155,21 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
+            {{- if .Values.serviceAddresses }}
+            runAsNonRoot: false # only until the launcher has become the node's user
+            runAsUser: 0
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, SETUID]}
+            {{- else }}
             {{- include "conclave.unprivileged" . | nindent 12 }}
+            {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/conclave}
             - {name: config, mountPath: /etc/conclave, readOnly: true}
+            {{- if .Values.serviceAddresses }}
+            - {name: launcher, mountPath: /usr/local/bin, readOnly: true}
+            {{- end }}
             {{- if $secrets }}
             - {name: secrets, mountPath: /run/conclave, readOnly: true}
             {{- end }}
@@ -162,6 +179,10 @@ spec:
       volumes:
         - name: config
           configMap: {name: {{ quote $site }}}
+        {{- if .Values.serviceAddresses }}
+        - name: launcher
+          configMap: {name: {{ quote $site }}, defaultMode: 0555, items: [{key: launcher, path: conclave}]}
+        {{- end }}
         - name: cluster
           secret: {secretName: {{ default (printf "%s-cluster" $site) .Values.clusterSecret | quote }}, defaultMode: 0440}
         {{- if $secrets }}
