@@ -8,7 +8,7 @@ trap 'exit 130' INT TERM # otherwise an interrupted run would be reported as pas
 
 say() { printf '\n== %s\n' "$*"; }
 
-# Runs a command as a stage, which ends at its first error. The run goes on whatever the result.
+# Runs a command as a stage, which ends at its first error. The run goes on whatever the result, which it leaves in stage_result.
 stage() { # NAME COMMAND...
 	local start=$SECONDS result=passed status
 	say "$1"
@@ -23,6 +23,7 @@ stage() { # NAME COMMAND...
 	[ ! -e "$work/stage-not-run" ] || result="NOT RUN: $(<"$work/stage-not-run")"
 	[ "$status" -eq 0 ] && [ ! -e "$work/stage-failed" ] || result=FAILED
 	note_time "$1" $((SECONDS - start)) "$result"
+	stage_result=$result
 }
 
 note_time() { # NAME SECONDS RESULT
