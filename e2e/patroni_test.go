@@ -34,9 +34,9 @@ import (
 func TestPatroniLosesNothing(t *testing.T) {
 	testenv.Long(t)
 	needMachines(t)
-	tools.Need(t, tools.Patroni, tools.Etcd)
+	tools.Need(t, tools.Patroni, tools.Etcd, tools.Etcdctl)
 	node.Several(t) // to build it takes none of the test's time
-	ctx := within(t, 8*time.Minute)
+	ctx := within(t, 12*time.Minute)
 	p := setUpPatroni(t, ctx)
 	c := startClusterAt(t, ctx, p.dsn, node.Options{In: p.hub}, []string{"a1"}, []string{"b1"})
 	a1, b1 := c.nodes["a1"], c.nodes["b1"]
@@ -72,7 +72,10 @@ func TestPatroniLosesNothing(t *testing.T) {
 			t.Fatalf("%s is still the primary", former.name)
 		}
 	})
-	p.page.finish()
+	unnoticed("the renewal of the certificates", func() {
+		p.renewCertificates()
+		load.awaitMore()
+	})
 	awaitNoAlarm() // a switchover loses no commit
 
 	primary := p.awaitReplicas()
@@ -90,6 +93,12 @@ func TestPatroniLosesNothing(t *testing.T) {
 		}
 		load.awaitMore()
 	})
+	unnoticed("the replacement of a server", func() {
+		p.replace(primary)
+		p.awaitReplicas()
+		load.awaitMore()
+	})
+	p.page.finish()
 
 	load.stop()
 	talk.end()
@@ -103,8 +112,10 @@ type patroniCluster struct {
 	*machineRoom
 	page    *walkthrough
 	servers []*systemdMachine
-	list    string // the command that lists them
+	version string // of PostgreSQL
 	dsn     string
+
+	firewall, setUp, list string // the page's commands
 }
 
 func setUpPatroni(t *testing.T, ctx context.Context) *patroniCluster {
@@ -113,20 +124,17 @@ func setUpPatroni(t *testing.T, ctx context.Context) *patroniCluster {
 		tools.Missing(t, "PostgreSQL is missing: apt-get install postgresql")
 	}
 	version := strings.Split(versions[len(versions)-1], "/")[4]
-	p := &patroniCluster{machineRoom: newMachineRoom(t, ctx),
+	p := &patroniCluster{machineRoom: newMachineRoom(t, ctx), version: version,
 		page: readPage(t, "../docs/operator/patroni.md", "", "15 main", version+" main", "postgresql/15/", "postgresql/"+version+"/")}
 	p.page.run("openssl req")
 	p.page.block("apt-get install") // the machines are copies of this system, which has the packages
-	setUp := p.page.block("/etc/patroni/config.yml")
+	p.firewall = p.page.block("/etc/nftables.conf")
+	p.setUp = p.page.block("/etc/patroni/config.yml")
 	for n := 1; n <= 3; n++ {
-		m := p.boot(fmt.Sprint("db", n), fmt.Sprintf("10.0.%d.5", n))
-		m.run("systemctl enable --now etcd patroni") // as their packages do
-		m.run(fmt.Sprintf("test -d /etc/postgresql/%s/main || pg_createcluster %[1]s main", version))
-		m.receive(filepath.Join(p.page.dir, m.name))
-		p.servers = append(p.servers, m)
+		p.servers = append(p.servers, p.boot(fmt.Sprint("db", n), fmt.Sprintf("10.0.%d.5", n)))
 	}
 	for _, m := range p.servers {
-		m.run(strings.Replace(setUp, "NAME=db1 ADDRESS=10.0.1.5", "NAME="+m.name+" ADDRESS="+m.address, 1))
+		p.install(m, "new")
 	}
 	p.list = strings.TrimSpace(p.page.block("list"))
 	p.awaitReplicas().run(p.page.block("CREATE ROLE"))
@@ -134,6 +142,47 @@ func setUpPatroni(t *testing.T, ctx context.Context) *patroniCluster {
 	p.dsn = strings.Replace(regexp.MustCompile(`postgresql://\S+`).FindString(p.page.page),
 		"/etc/conclave/database-ca.crt", filepath.Join(p.page.dir, "ca.crt"), 1)
 	return p
+}
+
+// install follows step 2 on a new machine.
+func (p *patroniCluster) install(m *systemdMachine, cluster string) {
+	m.run("systemctl enable --now etcd patroni") // as their packages do
+	m.run(fmt.Sprintf("test -d /etc/postgresql/%s/main || pg_createcluster %[1]s main", p.version))
+	m.receive(filepath.Join(p.page.dir, m.name))
+	m.run(p.firewall)
+	m.run(strings.Replace(p.setUp, "NAME=db1 ADDRESS=10.0.1.5 CLUSTER=new", "NAME="+m.name+" ADDRESS="+m.address+" CLUSTER="+cluster, 1))
+}
+
+// renewCertificates waits until etcd, Patroni and PostgreSQL present the new ones.
+func (p *patroniCluster) renewCertificates() {
+	p.page.run("openssl req")
+	install := p.page.block("systemctl reload")
+	for _, m := range p.servers {
+		m.receive(filepath.Join(p.page.dir, m.name))
+		m.run(strings.ReplaceAll(install, "db1", m.name))
+		want := m.run("openssl x509 -noout -serial -in " + m.name + "/server.crt")
+		for _, port := range []string{"2379", "2380", "8008", "5432 -starttls postgres"} {
+			await(p.t, p.ctx, m.name+" has its new certificate at "+port, func() (string, bool) {
+				got, _ := m.try("openssl s_client -connect " + m.address + ":" + port + " </dev/null | openssl x509 -noout -serial")
+				return got, got == want
+			})
+		}
+	}
+}
+
+// replace gives a replica an empty disk.
+func (p *patroniCluster) replace(lost *systemdMachine) {
+	lost.powerOff()
+	other := p.servers[slices.IndexFunc(p.servers, func(m *systemdMachine) bool { return m != lost })]
+	other.run(strings.NewReplacer("db3", lost.name, "10.0.3.5", lost.address, "10.0.1.5", other.address).Replace(p.page.block("member add")))
+	lost.disk = p.t.TempDir()
+	lost.powerOn()
+	p.install(lost, "existing")
+	await(p.t, p.ctx, "the new etcd has joined", func() (string, bool) {
+		members, _ := lost.try(`. /etc/default/etcd; etcdctl --cacert $ETCD_TRUSTED_CA_FILE --cert $ETCD_CERT_FILE --key $ETCD_KEY_FILE \
+			--endpoints $ETCD_ADVERTISE_CLIENT_URLS member list`)
+		return members, strings.Count(members, ", started, ") == 3
+	})
 }
 
 // checkStrangersAreRefused checks that etcd, and Patroni's requests that change something, need a certificate.

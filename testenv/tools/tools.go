@@ -41,6 +41,7 @@ var (
 	RTPEngine    = Tool{"rtpengine", "rtpengine-daemon"}
 	Patroni      = Tool{"patroni", "patroni"}
 	Etcd         = Tool{"etcd", "etcd-server"}
+	Etcdctl      = Tool{"etcdctl", "etcd-client"}
 	Systemd      = Tool{"systemctl", "systemd"}
 	OpenSSL      = Tool{"openssl", "openssl"}
 	Buildah      = Tool{"buildah", "buildah"}
