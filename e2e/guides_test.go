@@ -148,9 +148,15 @@ func followClusterGuides(t *testing.T, previous string) {
 	runProgram(t, ctx, "pg_dump", "--format", "custom", "--file", filepath.Join(r.dir, "conclave.dump"), dsn)
 	r.says("a top-up of 50.00")
 	command(t, ctx, a1, "accounts", "top-up", "acme-1", "50.00", "--reason", "after the backup")
+	second := *r
 	r.session("pg_restore")
 	r.session("billing verify")
 	r.session("--acknowledge")
+	second.session("pg_restore") // as after a practice run, whose old database is still there
+	await(t, ctx, "the top-up is back again", func() (string, bool) {
+		out, err := r.shell("conclave billing verify").CombinedOutput()
+		return string(out), err == nil && strings.Contains(string(out), "-60.00")
+	})
 	r.block("tar --extract") // it writes to the package's directory
 	r.finish()
 }
