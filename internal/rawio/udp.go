@@ -32,6 +32,7 @@ func NewUDP(conn *net.UDPConn) *UDP {
 type Datagram struct {
 	Data, Control []byte
 	From          netip.AddrPort
+	Awaited       bool // the socket was empty before it
 }
 
 // Receiver reads a socket without allocating. Use it from one goroutine.
@@ -39,7 +40,7 @@ type Receiver struct {
 	raw           syscall.RawConn
 	call          datagramCall
 	read          func(fd uintptr) bool
-	wait          bool
+	wait, waited  bool
 	data, control []byte
 	zones         map[uint32]string
 }
@@ -48,13 +49,17 @@ type Receiver struct {
 func (s *UDP) NewReceiver(size int) *Receiver {
 	r := &Receiver{raw: s.raw, call: datagramCall{trap: unix.SYS_RECVMSG},
 		data: make([]byte, size), control: make([]byte, controlSize), zones: map[uint32]string{}}
-	r.read = func(fd uintptr) bool { return r.call.try(fd) || !r.wait }
+	r.read = func(fd uintptr) (done bool) {
+		done = r.call.try(fd) || !r.wait
+		r.waited = r.waited || !done
+		return done
+	}
 	return r
 }
 
 // Receive returns the next datagram. If there is none and wait is false, it returns syscall.EAGAIN.
 func (r *Receiver) Receive(wait bool) (Datagram, error) {
-	r.wait = wait
+	r.wait, r.waited = wait, false
 	r.call.prepare(r.data, r.control)
 	if err := r.raw.Read(r.read); err != nil {
 		return Datagram{}, err
@@ -62,7 +67,7 @@ func (r *Receiver) Receive(wait bool) (Datagram, error) {
 	if r.call.errno != 0 {
 		return Datagram{}, r.call.errno
 	}
-	return Datagram{r.data[:r.call.n], r.control[:r.call.header.Controllen], r.call.sender(r.zones)}, nil
+	return Datagram{r.data[:r.call.n], r.control[:r.call.header.Controllen], r.call.sender(r.zones), r.waited}, nil
 }
 
 // datagramCall is a recvmsg or sendmsg.

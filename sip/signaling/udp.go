@@ -93,7 +93,11 @@ func (s *udpSocket) serve(receive func([]byte, flow)) error {
 			f.from = netip.AddrPortFrom(arrivedAt(d.Control), s.bound.Port())
 		}
 		f.source = sourceOf(d.Data, f.to)
-		backlog.receive(d.Data, f, receive)
+		if d.Awaited { // this is no burst, so a look for further datagrams would be a wasted system call
+			receive(bytes.Clone(d.Data), f)
+		} else {
+			backlog.receive(d.Data, f, receive)
+		}
 	}
 }
 
