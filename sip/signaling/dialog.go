@@ -106,7 +106,6 @@ type Dialog struct {
 	abandoned   bool
 	finished    bool
 	end         End
-	keptAlive   time.Time // see KeepAlive
 
 	farewell   atomic.Pointer[Farewell]
 	persistent atomic.Bool // see Persist

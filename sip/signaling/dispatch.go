@@ -57,6 +57,10 @@ func isKeepAlive(raw []byte) bool {
 }
 
 func (e *Endpoint) onResponse(m *message) {
+	if answersKeepAlive(m) {
+		e.stats.dropped("keepalive")
+		return
+	}
 	vias := m.list("via")
 	res := m.sipResponse()
 	// More than one Via: it was not meant for us (RFC 3261 section 8.1.3.3).

@@ -57,6 +57,8 @@ type Endpoint struct {
 	failover  *failover
 	events    *EventServer // may be nil
 
+	keepAlives keepAlives
+
 	draining atomic.Bool
 	avoided  atomic.Bool
 	pending  atomic.Int64 // INVITEs without a final response

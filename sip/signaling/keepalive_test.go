@@ -28,19 +28,18 @@ func TestKeepAliveHoldsTheNATOfADialogOpen(t *testing.T) {
 			d := wait(t, h.dialogs, "the dialog")
 			for range 45 {
 				d.KeepAlive(c.firewall)
+				d.KeepAlive(c.firewall) // as another call of a trunk would
 				clock.Advance(time.Second)
 			}
 			send(p.request("BYE", "", 2, ""))
 			got := 0
-			for {
-				datagram, err := p.wire.read()
-				if err != nil {
-					t.Fatal(err)
+			for m := p.next(); m.get("cseq") != "2 BYE"; m = p.next() {
+				if m.method != "OPTIONS" {
+					continue
 				}
-				if string(datagram) == "\r\n\r\n" {
-					got++
-				} else if strings.Contains(string(datagram), "CSeq: 2 BYE") {
-					break
+				got++
+				if _, bad := check(m); bad != nil || m.uri != d.State().RemoteTarget || m.get("call-id") == p.callID {
+					t.Errorf("the keep-alive for %s is malformed or in the dialog: %v", m.uri, bad)
 				}
 			}
 			if got != c.want {
