@@ -24,13 +24,8 @@ metadata:
     app.kubernetes.io/name: conclave
     app.kubernetes.io/instance: "munich"
 data:
-  node.yaml: | # keys of docs/operator/configuration.md
-    site: "munich"
-    founders: "munich-0,munich-1,munich-2"
-    join: "munich-0.munich:7940,munich-1.munich:7940,munich-2.munich:7940"
-    cluster-dir: /var/lib/conclave/cluster
-    rtp: "20000-29999"
-    log-json: "true"
+  founders: "munich-0,munich-1,munich-2"
+  join: "munich-0.munich:7940,munich-1.munich:7940,munich-2.munich:7940"
 ---
 # DNS names for the nodes, also before they are ready: they found the site together.
 apiVersion: v1
@@ -74,7 +69,12 @@ spec:
         app.kubernetes.io/name: conclave
         app.kubernetes.io/instance: "munich"
       annotations:
-        checksum/config: "6cbd66f0d91feb1f55dca07838bdec8cd86776edf8555ff117486664cb69dac0" # new settings restart the nodes
+        # The settings are part of the pod, so that an old pod keeps its own during an upgrade. Keys: docs/operator/configuration.md
+        conclave/node.yaml: |
+          site: "munich"
+          cluster-dir: /var/lib/conclave/cluster
+          rtp: "20000-29999"
+          log-json: "true"
         kubectl.kubernetes.io/default-container: node
         prometheus.io/scrape: "true"
         prometheus.io/port: "8080"
@@ -129,6 +129,8 @@ spec:
           env:
             - {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: CONCLAVE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: CONCLAVE_FOUNDERS, valueFrom: {configMapKeyRef: {name: "munich", key: founders}}}
+            - {name: CONCLAVE_JOIN, valueFrom: {configMapKeyRef: {name: "munich", key: join}}}
             - name: CONCLAVE_STORE
               valueFrom: {secretKeyRef: {name: "conclave-store", key: "url"}}
             - {name: CONCLAVE_SIP, value: "$(ADDRESS):5060"}
@@ -174,7 +176,8 @@ spec:
             - {name: config, mountPath: /etc/conclave, readOnly: true}
       volumes:
         - name: config
-          configMap: {name: "munich"}
+          downwardAPI:
+            items: [{path: node.yaml, fieldRef: {fieldPath: "metadata.annotations['conclave/node.yaml']"}}]
         - name: cluster
           secret: {secretName: "munich-cluster", defaultMode: 0440}
   volumeClaimTemplates:

@@ -37,6 +37,7 @@ func TestChartGuards(t *testing.T) {
 	checkInstall(c)
 	checkEviction(c)
 	checkUpgrade(t, c)
+	checkFormerPods(c)
 }
 
 func checkInstall(c *kubernetes.Cluster) {
@@ -89,4 +90,12 @@ func checkUpgrade(t *testing.T, c *kubernetes.Cluster) {
 	}
 	setReady(c, "False", "rome-3") // as after an upgrade to a bad image
 	c.Shell("helm upgrade rome chart --set nodes=4,image=new")
+}
+
+// Pods of the chart 0.2.0 read their settings from the ConfigMap, which must keep them during the upgrade.
+func checkFormerPods(c *kubernetes.Cluster) {
+	c.Shell(`helm install oslo chart
+		kubectl patch configmap oslo --patch '{"data": {"node.yaml": "site: oslo\n"}}'
+		kubectl patch statefulset oslo --patch '{"spec": {"template": {"metadata": {"annotations": {"conclave/node.yaml": null}}}}}'
+		helm upgrade oslo chart --set settings.country=DE --dry-run=server | grep -F 'node.yaml: "site: oslo\n"'`)
 }

@@ -18,6 +18,7 @@ func TestCallsSurviveOperations(t *testing.T) {
 	s.during("an upgrade", (*traffic).upgrade)
 	s.useServiceAddresses()
 	s.during("restarting all pods", (*traffic).restartPods)
+	s.during("an upgrade that is stuck", (*traffic).rollBack)
 	s.during("adding and removing a node", (*traffic).scale)
 	s.Await(s.conclave(podNames[0], "cluster alarms -o json") + " | tee /dev/stderr | grep -xF '[]'")
 }
@@ -98,6 +99,19 @@ func (t *traffic) restartPods() {
 	for _, name := range slices.Backward(podNames) {
 		t.awaitPod(name, old[name])
 	}
+	t.Shell("kubectl rollout status statefulset munich")
+}
+
+// An old pod whose container restarts needs its old settings, because the new ones name a file that it lacks.
+func (t *traffic) rollBack() {
+	stuck := t.pod("munich-2")
+	t.Shell(`helm upgrade munich deploy/kubernetes/chart --values values.yaml \
+		--set secretFiles.mail-password-file.secret=missing,secretFiles.mail-password-file.key=password`)
+	t.Await("kubectl get events --field-selector reason=FailedMount,involvedObject.name=munich-2 | grep missing")
+	t.Shell("kubectl exec munich-1 -- sh -c '! grep mail-password-file /etc/conclave/node.yaml'")
+	t.awaitTones()
+	t.Shell("helm rollback munich")
+	t.awaitPod("munich-2", stuck)
 	t.Shell("kubectl rollout status statefulset munich")
 }
 

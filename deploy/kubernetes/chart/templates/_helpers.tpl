@@ -18,16 +18,21 @@ labels:
   {{- include "conclave.labels" . | nindent 2 }}
 {{- end }}
 
+{{- /* The name at which the nodes speak HTTPS; empty if they do not. */}}
+{{- define "conclave.httpsName" -}}
+{{- if .Values.tls.secret }}{{ .Values.tls.hostname }}{{ else }}{{ .Values.settings | default dict | dig "domain" "" }}{{ end -}}
+{{- end }}
+
 {{- /* The port of SIP over TLS; empty without a certificate. */}}
 {{- define "conclave.sipTLSPort" -}}
-{{- if or .Values.tls.secret (.Values.secretFiles | default dict | dig "sip-tls-cert" "") (.Values.settings | default dict | dig "sip-tls-cert" "") -}}
+{{- if or (include "conclave.httpsName" .) (.Values.secretFiles | default dict | dig "sip-tls-cert" "") (.Values.settings | default dict | dig "sip-tls-cert" "") -}}
 {{- .Values.ports.sipTLS -}}
 {{- end -}}
 {{- end }}
 
 {{- /* The separate port of health and metrics; empty if they share that of the API. */}}
 {{- define "conclave.monitoringPort" -}}
-{{- if or .Values.ports.monitoring .Values.tls.secret -}}
+{{- if or .Values.ports.monitoring (include "conclave.httpsName" .) -}}
 {{- default 8081 .Values.ports.monitoring -}}
 {{- end -}}
 {{- end }}
@@ -102,6 +107,17 @@ labels:
 {{- fail (printf "serviceAddresses has %d entries for %d nodes: write one for each node" (len .) (int $.Values.nodes)) -}}
 {{- end -}}
 {{- end -}}
+{{- $byte := "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])" -}}
+{{- range $entry := .Values.serviceAddresses -}}
+{{- range regexSplit "[,=]" $entry -1 -}}
+{{- if not (regexMatch (printf "^(%s([.]%s){3}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4})$" $byte $byte) .) -}}
+{{- fail (printf "serviceAddresses: %q is no IP address; write one such as 192.0.2.20, without a port or a prefix length" .) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if and .Values.tls.secret (hasKey $settings "domain") -}}
+{{- fail "tls.secret and settings.domain both provide the certificate: remove one" -}}
+{{- end -}}
 {{- if and .Values.tls.secret (not .Values.tls.hostname) -}}
 {{- fail "tls.hostname is missing: write a name that the certificate has" -}}
 {{- end -}}
@@ -151,13 +167,8 @@ labels:
 {{- list .Chart.Version (omit .Values "nodes" "skipUpgradeCheck") | toJson | sha256sum -}}
 {{- end }}
 
-{{- /* Changes with the settings. Those that follow from the number of nodes matter only at a node's first start. */}}
-{{- define "conclave.configChecksum" -}}
-{{- include "conclave.config" (dict "Release" .Release "Values" (set (deepCopy .Values) "nodes" 3)) | sha256sum -}}
-{{- end }}
-
-{{- /* The keys that all nodes of the site share. The node refuses a key that does not exist. */}}
-{{- define "conclave.config" -}}
+{{- /* The keys that follow from the number of nodes. They matter only at a node's first start, so a change restarts no pod. */}}
+{{- define "conclave.members" -}}
 {{- $site := include "conclave.site" . -}}
 {{- $founders := list -}}
 {{- $join := list -}}
@@ -167,9 +178,24 @@ labels:
 {{- $join = append $join (printf "%s-%d.%s:%d" $site $i $site (int $.Values.ports.cluster)) -}}
 {{- end -}}
 {{- end -}}
-site: {{ quote $site }}
 founders: {{ join "," $founders | quote }}
 join: {{ concat $join (default list .Values.join) | join "," | quote }}
+{{- end }}
+
+{{- /* The settings that pods of the chart 0.2.0 read from the ConfigMap, while there may be such pods. */}}
+{{- define "conclave.formerConfig" -}}
+{{- $site := include "conclave.site" . -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $site -}}
+{{- $rolling := ne (dig "status" "currentRevision" "" .) (dig "status" "updateRevision" "" .) -}}
+{{- if or $rolling (not (dig "spec" "template" "metadata" "annotations" "conclave/node.yaml" "" .)) -}}
+{{- lookup "v1" "ConfigMap" $.Release.Namespace $site | dig "data" "node.yaml" "" -}}
+{{- end -}}
+{{- end -}}
+{{- end }}
+
+{{- /* The other keys that all nodes of the site share. The node refuses a key that does not exist. */}}
+{{- define "conclave.config" -}}
+site: {{ include "conclave.site" . | quote }}
 cluster-dir: /var/lib/conclave/cluster
 rtp: {{ quote .Values.ports.rtp }}
 {{- with include "conclave.sipTLSPort" . }}

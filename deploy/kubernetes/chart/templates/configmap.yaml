@@ -5,9 +5,7 @@ kind: ConfigMap
 metadata:
   {{- include "conclave.metadata" . | nindent 2 }}
 data:
-  node.yaml: | # keys of docs/operator/configuration.md
-    {{- include "conclave.config" . | nindent 4 }}
-  {{- if .Values.serviceAddresses }}
-  launcher: |
-    {{- include "conclave.launcher" . | nindent 4 }}
+  {{- include "conclave.members" . | nindent 2 }}
+  {{- with include "conclave.formerConfig" . }}
+  node.yaml: {{ quote . }}
   {{- end }}

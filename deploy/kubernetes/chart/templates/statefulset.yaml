@@ -26,9 +26,15 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        checksum/config: {{ include "conclave.configChecksum" . | quote }} # new settings restart the nodes
+        # The settings are part of the pod, so that an old pod keeps its own during an upgrade. Keys: docs/operator/configuration.md
+        conclave/node.yaml: |
+          {{- include "conclave.config" . | nindent 10 }}
         {{- if .Values.serviceAddresses }}
-        checksum/launcher: {{ include "conclave.launcher" . | sha256sum | quote }}
+        conclave/launcher: |
+          {{- include "conclave.launcher" . | nindent 10 }}
+        {{- end }}
+        {{- with .Values.join }}
+        checksum/join: {{ toJson . | sha256sum | quote }} # restarts the nodes
         {{- end }}
         kubectl.kubernetes.io/default-container: node
         {{- if not .Values.podMonitor.enabled }}
@@ -106,6 +112,8 @@ spec:
           env:
             - {name: ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
             - {name: CONCLAVE_NODE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: CONCLAVE_FOUNDERS, valueFrom: {configMapKeyRef: {name: {{ quote $site }}, key: founders}}}
+            - {name: CONCLAVE_JOIN, valueFrom: {configMapKeyRef: {name: {{ quote $site }}, key: join}}}
             - name: CONCLAVE_STORE
               valueFrom: {secretKeyRef: {name: {{ quote .Values.store.secret }}, key: {{ quote .Values.store.key }}}}
             - {name: CONCLAVE_SIP, value: "$(ADDRESS):{{ $ports.sip }}"}
@@ -116,6 +124,8 @@ spec:
             {{- end }}
             {{- if .Values.tls.secret }}
             - {name: CONCLAVE_API, value: "https://{{ .Values.tls.hostname }}:{{ $ports.http }}"} # for kubectl exec
+            {{- else if include "conclave.httpsName" . }}
+            - {name: CONCLAVE_API, value: "https://{{ include "conclave.httpsName" . }}"} # for kubectl exec
             {{- else }}
             - {name: CONCLAVE_API, value: "http://$(ADDRESS):{{ $ports.http }}"} # for kubectl exec
             {{- end }}
@@ -178,10 +188,12 @@ spec:
             {{- end }}
       volumes:
         - name: config
-          configMap: {name: {{ quote $site }}}
+          downwardAPI:
+            items: [{path: node.yaml, fieldRef: {fieldPath: "metadata.annotations['conclave/node.yaml']"}}]
         {{- if .Values.serviceAddresses }}
         - name: launcher
-          configMap: {name: {{ quote $site }}, defaultMode: 0555, items: [{key: launcher, path: conclave}]}
+          downwardAPI:
+            items: [{path: conclave, mode: 0555, fieldRef: {fieldPath: "metadata.annotations['conclave/launcher']"}}]
         {{- end }}
         - name: cluster
           secret: {secretName: {{ default (printf "%s-cluster" $site) .Values.clusterSecret | quote }}, defaultMode: 0440}
