@@ -96,6 +96,7 @@ func TestTakeoverSurvivesAStaleLog(t *testing.T) {
 func TestCallThatEndsWhileContestedIsDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, a, b := stalled(t, false)
+		a.hungUp.Store(true)
 		a.custody.Release("1")
 		a.thaw()
 		s.is("1", "none")

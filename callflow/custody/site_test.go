@@ -49,6 +49,7 @@ type node struct {
 	// shutOut is set if no endpoint answers it. fresh is set if its endpoints still send it audio.
 	shutOut, fresh atomic.Bool
 	unanswered     atomic.Bool // so it has no calls that it could keep by a re-INVITE
+	hungUp         atomic.Bool // its calls have ended, and save no more checkpoints
 	reclaimed      []store.CallID
 	cancel         context.CancelFunc
 	done           chan error
@@ -206,7 +207,9 @@ func (n *node) Reclaimed(call store.CallID) {
 	n.mu.Lock()
 	n.reclaimed = append(n.reclaimed, call)
 	n.mu.Unlock()
-	n.custody.Keep(call, []byte("reclaimed"))
+	if !n.hungUp.Load() {
+		n.custody.Keep(call, []byte("reclaimed"))
+	}
 }
 
 // dialog returns a call's decrypted checkpoint.
