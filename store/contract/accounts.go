@@ -128,7 +128,7 @@ func testLedgerOrder(f *fixture) {
 	want, err := f.s.ListEntries(f.Context(), f.own, f.account.ID, store.Page{})
 	f.must(err)
 	at := time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC) // after the opening entry, whose id has the real time
-	for i, first := range "f7-0c---777-ab" { // the first digit of a client's id, or - for a node's id
+	for i, first := range "f7-0c---777-ab" {          // the first digit of a client's id, or - for a node's id
 		if first != 'b' { // the last two have the same time
 			at = at.Add(time.Millisecond)
 		}
