@@ -65,7 +65,7 @@ func events(l v1.CallLeg) (notes []string) {
 	return notes
 }
 
-// isHandover reports whether a step "take-over" gives a reason after the node's name. That of a failover does not.
+// isHandover reports whether the step of a leg's move gives a reason after the node's name. The step of a failover gives none.
 func isHandover(s v1.CallStep) bool { return strings.Contains(s.Detail, ", ") }
 
 // charge explains the amount of a usage record by its rate.
