@@ -76,7 +76,7 @@ func TestMailbox(t *testing.T) {
 	w.hears(ctx, bob, prompt.MailYouHave)
 	must(t, bob.SendDigits(ctx, "1"))
 	w.hears(ctx, bob, prompt.MailFrom, prompt.Number1, prompt.Number0, prompt.Number1)
-	must(t, bob.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, bob.HearsPlayed(ctx, tone.Caller(1), time.Second))
 	messageLamp(t, ctx, bob, "0/1")
 	must(t, bob.SendDigits(ctx, "7"))
 	messageLamp(t, ctx, bob, "0/0")
@@ -110,11 +110,11 @@ func TestMailboxGreetingAndPIN(t *testing.T) {
 	must(t, bob.SendDigits(ctx, "1#"))
 	speaksFor(t, ctx, bob, 3*time.Second)
 	must(t, bob.SendDigits(ctx, "#"))
-	must(t, bob.Hears(ctx, tone.Caller(2), time.Second))
+	must(t, bob.HearsPlayed(ctx, tone.Caller(2), time.Second))
 	must(t, bob.Hangup(ctx))
 
 	must(t, ann.Call(ctx, "*99bob", n.SIP()))
-	must(t, ann.Hears(ctx, tone.Caller(2), time.Second))
+	must(t, ann.HearsPlayed(ctx, tone.Caller(2), time.Second))
 	speaksFor(t, ctx, ann, 2*time.Second)
 	must(t, ann.Mute(ctx, true))
 	w.hears(ctx, ann, prompt.MailSaved, prompt.Goodbye)
@@ -142,10 +142,10 @@ func TestMailboxGreetingAndPIN(t *testing.T) {
 	must(t, ann.Accept(ctx))
 	must(t, ann.Hears(ctx, tone.Caller(3), 300*time.Millisecond))
 	must(t, ann.Transfer(ctx, "sip:*99102@"+n.SIP()))
-	must(t, outside.Hears(ctx, tone.Caller(2), 300*time.Millisecond))
+	must(t, outside.HearsPlayed(ctx, tone.Caller(2), 300*time.Millisecond))
 	must(t, outside.SendDigits(ctx, "*4711#"))
 	w.hears(ctx, outside, prompt.MailOneNew)
-	must(t, outside.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, outside.HearsPlayed(ctx, tone.Caller(1), time.Second))
 }
 
 // The caller's node is killed in mid-sentence. The message has both parts, and plays at another site. Its deletion reaches the node that
@@ -179,7 +179,7 @@ func TestMessageOutlivesItsNode(t *testing.T) {
 	}
 
 	must(t, bob.Call(ctx, "*97", b1.SIP()))
-	must(t, bob.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, bob.HearsPlayed(ctx, tone.Caller(1), time.Second))
 	messageLamp(t, ctx, bob, "0/1")
 	command(t, ctx, b1, "voicemail", "remove", "bob", messages[0].ID)
 	must(t, a1.StartAgain())

@@ -203,6 +203,21 @@ func TestHearsWhatIsSaid(t *testing.T) {
 	}
 }
 
+func TestHearsAToneThatIsOver(t *testing.T) {
+	ctx := bounded(t)
+	first, last := tone.Caller(1), tone.Caller(2)
+	played := tone.Join(tone.Silence(8000, second/2), tone.Sine(8000, first, -20, second), tone.Sine(8000, last, -20, time.Minute))
+	bob := Start(t, Options{Name: "bob", Codecs: []Codec{PCMA}, Answers: true, Speaks: played})
+	alice := Start(t, Options{Name: "alice", Codecs: []Codec{PCMA}})
+	must(t, alice.Call(ctx, "bob", bob.Address()), alice.Hears(ctx, last, second/2))
+	must(t, alice.HearsPlayed(ctx, first, second/2), alice.HearsPlayed(ctx, last, second/2))
+	once, cancel := context.WithCancel(ctx)
+	cancel()
+	if alice.HearsPlayed(once, first, second/2) == nil {
+		t.Error("the first tone is found after the last")
+	}
+}
+
 func TestDigestOfAPhone(t *testing.T) {
 	ctx := bounded(t)
 	answerer := sipp.Answer(t, sipp.Answerer{Username: "alice", Password: "secret", End: sipp.AwaitBye})

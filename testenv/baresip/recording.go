@@ -101,12 +101,12 @@ func (p *Phone) HearsSaid(ctx context.Context, said tone.Sound) error {
 		// Searching costs time that the call under test needs: not for each packet.
 		fresh := newest.Duration() - searched
 		if fresh >= searchStep || fresh > 0 && time.Since(newest.Ended) > searchStep {
-			from := max(p.found.middle, searched-said.Duration()-searchStep)
+			from := max(p.found.offset, searched-said.Duration()-searchStep)
 			searched = newest.Duration()
 			at, likeness := tone.Find(newest.Between(from, searched), said)
 			best = max(best, likeness)
 			if likeness >= tone.Alike {
-				p.found.middle = from + at + said.Duration()/2
+				p.found.offset = from + at + said.Duration()/2
 				return nil
 			}
 		}
@@ -114,10 +114,35 @@ func (p *Phone) HearsSaid(ctx context.Context, said tone.Sound) error {
 	})
 }
 
+// HearsPlayed waits until the newest recording has a tone for d, after the previous match of HearsSaid. It is for a tone that ends,
+// such as a message: on a busy machine that may be over before [Phone.Hears] looks.
+func (p *Phone) HearsPlayed(ctx context.Context, frequency float64, d time.Duration) error {
+	var next place // of the first span that has not been measured
+	return p.process.Poll(ctx, func() error {
+		newest, err := p.newest()
+		if err != nil {
+			return err
+		}
+		if newest.Path != p.found.path {
+			p.found = place{path: newest.Path}
+		}
+		if newest.Path != next.path {
+			next = p.found
+		}
+		for ; next.offset+d <= newest.Duration(); next.offset += d / 10 {
+			if tone.Heard(newest.Samples, newest.Rate, next.offset, next.offset+d, frequency) {
+				p.found.offset = next.offset + d
+				return nil
+			}
+		}
+		return fmt.Errorf("%s has not heard %.0f Hz for %v", p.options.Name, frequency, d)
+	})
+}
+
 // place is where in a recording something was found.
 type place struct {
 	path   string
-	middle time.Duration
+	offset time.Duration
 }
 
 // searchStep is how much more must have been heard before it is searched again.
