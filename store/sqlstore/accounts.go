@@ -59,7 +59,7 @@ func scanAccount(r scanner) (a store.Account, err error) {
 }
 
 func (s *Store) CreateAccount(ctx context.Context, a store.Account, author string) error {
-	return s.draftOne(ctx, fmt.Sprintf("create account %q", a.Name), func(d *draft) error { return d.CreateAccount(ctx, a, author) })
+	return draftOne(ctx, s, fmt.Sprintf("create account %q", a.Name), func(d *draft) error { return d.CreateAccount(ctx, a, author) })
 }
 
 // usableTariff returns an error unless the tariff was found, and can charge in the currency.

@@ -30,7 +30,7 @@ func scanCustomer(r scanner) (c store.Customer, err error) {
 func customerRow(c store.Customer) []any { return notRemoved(customerFields(&c).arguments()) }
 
 func (s *Store) CreateCustomer(ctx context.Context, c store.Customer) error {
-	return s.draftOne(ctx, fmt.Sprintf("create customer %q", c.Name), func(d *draft) error { return d.CreateCustomer(ctx, c) })
+	return draftOne(ctx, s, fmt.Sprintf("create customer %q", c.Name), func(d *draft) error { return d.CreateCustomer(ctx, c) })
 }
 
 // create inserts a row unless its id exists, which makes it idempotent. unique names the value that may conflict, and made is the new
@@ -112,15 +112,15 @@ func scanNumber(r scanner) (n store.AccessNumber, err error) {
 func numberRow(n store.AccessNumber) []any { return numberFields(&n).arguments() }
 
 func (s *Store) CreateAccessNumber(ctx context.Context, n store.AccessNumber) error {
-	return s.draftOne(ctx, "create access number "+n.Number, func(d *draft) error { return d.CreateAccessNumber(ctx, n) })
+	return draftOne(ctx, s, "create access number "+n.Number, func(d *draft) error { return d.CreateAccessNumber(ctx, n) })
 }
 
 func (s *Store) UpdateAccessNumber(ctx context.Context, n store.AccessNumber) error {
-	return s.draftOne(ctx, "change access number "+n.Number, func(d *draft) error { return d.UpdateAccessNumber(ctx, n) })
+	return draftOne(ctx, s, "change access number "+n.Number, func(d *draft) error { return d.UpdateAccessNumber(ctx, n) })
 }
 
 func (s *Store) DeleteAccessNumber(ctx context.Context, id store.AccessNumberID) error {
-	return s.draftOne(ctx, "remove access number", func(d *draft) error { return d.DeleteAccessNumber(ctx, id) })
+	return draftOne(ctx, s, "remove access number", func(d *draft) error { return d.DeleteAccessNumber(ctx, id) })
 }
 
 // Numbers that a customer ($1) may use: its own, unowned ones, and those that lead to its rooms. A number that leads to another customer's
@@ -281,7 +281,7 @@ func scanUser(r scanner) (u store.SIPUser, err error) {
 func userRow(u store.SIPUser) []any { return userFields(&u).arguments() }
 
 func (s *Store) PutSIPUser(ctx context.Context, u store.SIPUser) error {
-	return s.draftOne(ctx, fmt.Sprintf("put SIP user %q", u.Username), func(d *draft) error { return d.PutSIPUser(ctx, u) })
+	return draftOne(ctx, s, fmt.Sprintf("put SIP user %q", u.Username), func(d *draft) error { return d.PutSIPUser(ctx, u) })
 }
 
 func (s *Store) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
@@ -312,11 +312,11 @@ func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([
 }
 
 func (s *Store) RenameSIPUser(ctx context.Context, username string, u store.SIPUser) error {
-	return s.draftOne(ctx, fmt.Sprintf("rename SIP user %q", username), func(d *draft) error { return d.RenameSIPUser(ctx, username, u) })
+	return draftOne(ctx, s, fmt.Sprintf("rename SIP user %q", username), func(d *draft) error { return d.RenameSIPUser(ctx, username, u) })
 }
 
 func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error {
-	return s.draftOne(ctx, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.DeleteSIPUser(ctx, realm, username) })
+	return draftOne(ctx, s, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.DeleteSIPUser(ctx, realm, username) })
 }
 
 const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers, ceiling, " +

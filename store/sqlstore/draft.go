@@ -17,6 +17,9 @@ import (
 // the true result. Its changes are written by one pipeline, which checks that the rows behind them are still the same.
 //
 // The parts that implement the rules of each table are in draft_*.go. The Store's own methods use them too.
+//
+// No field or method signature of Store names a draft. The compiler would build all its generic tables again in each package that
+// has a Store, which takes seconds each time.
 type draft struct {
 	store *Store
 	// The reads of tables that a draft does not change are the Store's, answered from memo.
@@ -94,17 +97,17 @@ func newDraft(s *Store) *draft {
 }
 
 func (s *Store) Draft(ctx context.Context, do func(ctx context.Context, d store.Draft) error) error {
-	return s.drafted(ctx, "save changes", false, func(d *draft) error { return do(ctx, d) })
+	return drafted(ctx, s, "save changes", false, func(d *draft) error { return do(ctx, d) })
 }
 
 // draftOne makes one change through a draft.
-func (s *Store) draftOne(ctx context.Context, what string, do func(*draft) error) error {
-	return s.drafted(ctx, what, true, do)
+func draftOne(ctx context.Context, s *Store, what string, do func(*draft) error) error {
+	return drafted(ctx, s, what, true, do)
 }
 
 // draftResult is draftOne for an operation with a result.
 func draftResult[T any](ctx context.Context, s *Store, what string, do func(*draft) (T, error)) (result T, err error) {
-	err = s.draftOne(ctx, what, func(d *draft) (err error) {
+	err = draftOne(ctx, s, what, func(d *draft) (err error) {
 		result, err = do(d)
 		return err
 	})
@@ -115,7 +118,7 @@ func draftResult[T any](ctx context.Context, s *Store, what string, do func(*dra
 // concurrent writer, whose row the next draft reads.
 const maxViolations = 20
 
-func (s *Store) drafted(ctx context.Context, what string, repeatable bool, do func(*draft) error) error {
+func drafted(ctx context.Context, s *Store, what string, repeatable bool, do func(*draft) error) error {
 	var refused error
 	violations := 0
 	err := s.retry(ctx, what, func() (class, error) {
