@@ -56,8 +56,15 @@ func parseHost(text string) (netip.Addr, error) {
 	return a, nil
 }
 
+func (a Address) isIn(list []Address) bool {
+	return slices.ContainsFunc(list, func(b Address) bool { return a.Addr == b.Addr })
+}
+
 func overlap(a, b []Address) bool {
-	return slices.ContainsFunc(a, func(x Address) bool {
-		return slices.ContainsFunc(b, func(y Address) bool { return x.Addr == y.Addr })
-	})
+	return slices.ContainsFunc(a, func(x Address) bool { return x.isIn(b) })
+}
+
+// without returns a copy of list that lacks the others.
+func without(list, others []Address) []Address {
+	return slices.DeleteFunc(slices.Clone(list), func(a Address) bool { return a.isIn(others) })
 }

@@ -14,9 +14,10 @@
 //	address.go    the setting
 //	keeper.go     the leases of a site, and the addresses that this node serves
 //	lease.go      takes, renews and releases one lease
+//	revise.go     follows a change of the setting
 //	retire.go     ends the lease of a removed node, or of a lost site that is back
 //	adopt.go      the addresses of a lost site, at its standby site
 //	interface.go  the addresses on a network interface; announce.go notifies the neighbours
 //	hook.go       the operator's program, for networks that ignore those announcements
-//	peers.go      asks another node whether it can take a lease
+//	peers.go      asks another node whether it can take a lease, and for its setting
 package serviceaddress

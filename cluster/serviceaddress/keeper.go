@@ -52,6 +52,8 @@ type Config struct {
 	Accepts func() bool
 	// Ask asks another node whether it can serve addresses now (Keeper.CanServe).
 	Ask func(ctx context.Context, node string, addresses []Address) bool
+	// AskOwn asks another node for its Own.
+	AskOwn func(ctx context.Context, node string) ([]Address, error)
 	// Listen opens the sockets at an address that has arrived.
 	Listen func(netip.Addr) error
 	// Serve gets the addresses that this node serves, its own first, whenever they change.
@@ -220,7 +222,7 @@ func (k *Keeper) Holder(a netip.Addr) string {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, s := range k.states {
-		if overlap(s.Addresses, []Address{{Addr: a}}) {
+		if (Address{Addr: a}).isIn(s.Addresses) {
 			return s.Holder
 		}
 	}
@@ -279,7 +281,7 @@ func (k *Keeper) publish(s State) {
 	k.mu.Lock()
 	was := k.states[s.Home]
 	k.states[s.Home] = s
-	if s.Served != was.Served {
+	if s.Served != was.Served || s.Served && !slices.Equal(s.Addresses, was.Addresses) {
 		k.config.Serve(k.served())
 	}
 	k.mu.Unlock()

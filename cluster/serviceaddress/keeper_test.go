@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,6 +38,7 @@ type site struct {
 // node is one run of a node. The site's lock guards it.
 type node struct {
 	announced time.Time
+	serves    atomic.Pointer[[]Address]
 	*site
 	*Keeper
 	self                         registry.Instance
@@ -66,10 +68,10 @@ func (s *site) start(name string, own ...Address) *node {
 	n := &node{site: s, self: registry.Instance{Node: name, Incarnation: s.index + 1}}
 	s.apply(registry.NodeUp{Instance: n.self})
 	n.Keeper = NewKeeper(Config{
-		Self: n.self, Group: n, Own: own, Network: n, Live: s.live, Ask: n.askPeer,
+		Self: n.self, Group: n, Own: own, Network: n, Live: s.live, Ask: n.askPeer, AskOwn: n.askOwn,
 		Accepts: func() bool { return !n.is(&n.draining) }, Ringing: func(netip.Addr) bool { return n.is(&n.ringing) },
 		InUse:  func(netip.Addr) bool { return n.is(&n.calls) },
-		Listen: func(netip.Addr) error { return nil }, Serve: func([]Address) {}, Moved: func() {},
+		Listen: func(netip.Addr) error { return nil }, Serve: func(list []Address) { n.serves.Store(&list) }, Moved: func() {},
 		Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(),
 	})
 	var ctx context.Context
@@ -153,14 +155,26 @@ func (n *node) runs() {
 	time.Sleep(time.Until(thaws))
 }
 
-func (n *node) askPeer(_ context.Context, name string, addresses []Address) bool {
-	var peer *node
+// reach returns nil if the other node would not answer.
+func (n *node) reach(name string) (peer *node) {
 	n.set(func() {
 		if p := n.nodes[name]; !n.cut && !p.cut && !p.dead && time.Now().After(p.thaws) {
 			peer = p
 		}
 	})
+	return peer
+}
+
+func (n *node) askPeer(_ context.Context, name string, addresses []Address) bool {
+	peer := n.reach(name)
 	return peer != nil && peer.CanServe(addresses)
+}
+
+func (n *node) askOwn(_ context.Context, name string) ([]Address, error) {
+	if peer := n.reach(name); peer != nil {
+		return peer.config.Own, nil
+	}
+	return nil, context.DeadlineExceeded
 }
 
 var errNoQuorum = errors.New("no quorum")

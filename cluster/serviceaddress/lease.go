@@ -1,6 +1,7 @@
 package serviceaddress
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -216,13 +217,11 @@ func (l *lease) isDue() bool {
 	if l.leaving.Load() || now.Before(l.notUntil) {
 		return false
 	}
-	if l.isOwn() && !overlap(r.Addresses, l.config.Own) { // the setting has changed
-		return true
-	}
-	wait := expiry
+	wait, capable := expiry, l.isCapable(r.Addresses)
 	switch {
-	case !l.isCapable(r.Addresses):
+	case !capable && !l.isOwn():
 		return false
+	case !capable: // its home ends the lease if no other node takes it
 	case fault.Planted(fault.AddressTakenEarly):
 		return true
 	case r.Released && (r.Next == self || r.Next == "" && l.isOwn()):
@@ -235,7 +234,7 @@ func (l *lease) isDue() bool {
 	}
 	candidates := l.candidates(l.home)
 	turn := slices.Index(candidates, self)
-	if turn < 0 || !l.accepts() {
+	if turn < 0 || !capable || !l.accepts() {
 		turn = len(candidates)
 	}
 	return age >= wait+time.Duration(turn)*turnTime
@@ -243,25 +242,38 @@ func (l *lease) isDue() bool {
 
 // renew extends the lease, and then the lifetime of its addresses.
 func (l *lease) renew(ctx context.Context) {
-	next := record{Addresses: l.record.Addresses}
-	if l.isOwn() && !slices.Equal(next.Addresses, l.config.Own) {
-		l.withdraw()
-		next.Addresses, l.safeAt = l.config.Own, l.now().Add(expiry)
+	addresses, refused := l.revise(ctx)
+	if over := without(l.served, addresses); len(over) > 0 {
+		l.config.Logger.Info("giving up a former service address, which has no calls", "of", l.home, "addresses", addrsOf(over))
+		if !l.remove(over) {
+			addresses = l.record.Addresses
+		}
 	}
+	if len(addresses) == 0 {
+		l.end(ctx)
+		return
+	}
+	next := record{Addresses: addresses}
 	if l.served != nil {
 		next.Holder = l.config.Self.Node
 	}
 	if l.put(ctx, next) != nil || l.now().Before(l.safeAt) && !fault.Planted(fault.AddressTakenEarly) {
 		return
 	}
-	fresh := l.served == nil
-	if err := l.conflict(l.home, next.Addresses, false); err != nil {
+	if err := l.conflict(l.home, addresses, false); err != nil {
 		l.check(err)
 		l.withdraw()
-	} else if l.atStandby() || l.awaitsInheritance() {
+		return
+	}
+	if l.atStandby() || l.awaitsInheritance() {
 		l.withdraw()
-	} else if !l.check(l.serve(next.Addresses)) {
-		l.giveUp(ctx, next.Addresses)
+		return
+	}
+	fresh := len(without(addresses, l.served)) > 0
+	err := l.serve(addresses)
+	l.check(cmp.Or(err, refused))
+	if err != nil {
+		l.giveUp(ctx, addresses)
 	} else if fresh && l.served != nil {
 		l.config.Logger.Info("serving a service address", "of", l.home, "addresses", addrsOf(l.served))
 		next.Holder = l.config.Self.Node
@@ -276,9 +288,9 @@ func (l *lease) serve(addresses []Address) error {
 	if left <= 0 {
 		return nil
 	}
-	fresh := l.served == nil
+	fresh := without(addresses, l.served)
 	l.served, l.until = addresses, l.now().Add(left)
-	if fresh {
+	if len(fresh) > 0 {
 		l.since, l.renewals = l.now(), 0
 	}
 	for _, a := range addresses {
@@ -295,17 +307,15 @@ func (l *lease) serve(addresses []Address) error {
 }
 
 // introduce opens the sockets of fresh addresses, and announces the addresses on the network.
-func (l *lease) introduce(fresh bool) error {
-	if fresh {
-		for _, a := range l.served {
-			if err := l.config.Listen(a.Addr); err != nil {
-				return err
-			}
+func (l *lease) introduce(fresh []Address) error {
+	for _, a := range fresh {
+		if err := l.config.Listen(a.Addr); err != nil {
+			return err
 		}
-		l.report() // before the announcement brings calls
 	}
+	l.report() // before the announcement brings calls
 	for _, a := range l.served {
-		if fresh {
+		if a.isIn(fresh) {
 			l.config.Hook.set(a, true)
 		}
 		if first := l.renewals <= announcements; first || l.renewals%announceEvery == 0 {
@@ -317,12 +327,17 @@ func (l *lease) introduce(fresh bool) error {
 	return nil
 }
 
-// withdraw removes the addresses from the interface, and reports whether they are gone.
-func (l *lease) withdraw() (gone bool) {
-	served := l.served
-	l.served, gone = nil, true
+// withdraw removes all addresses of the lease.
+func (l *lease) withdraw() (gone bool) { return l.remove(l.served) }
+
+// remove removes addresses from the interface, and reports whether they are gone.
+func (l *lease) remove(addresses []Address) (gone bool) {
+	if l.served = without(l.served, addresses); len(l.served) == 0 {
+		l.served = nil
+	}
 	l.report()
-	for _, a := range served {
+	gone = true
+	for _, a := range addresses {
 		if err := l.config.Network.Remove(a.Addr); err != nil {
 			l.config.Logger.Warn("removing a service address failed; it expires by itself", "address", a.Addr, "error", err)
 			gone = false

@@ -20,7 +20,7 @@ func (l *lease) isOver() bool {
 	case site != "":
 		return l.isUnused() && l.config.SiteAlive(site)
 	case l.isOwn():
-		return l.removed || len(l.config.Own) == 0
+		return l.removed || !l.isCapable(l.record.Addresses)
 	case l.removed:
 		return l.isUnused() || l.problem != "" || l.isInherited()
 	}
@@ -29,8 +29,13 @@ func (l *lease) isOver() bool {
 
 // isUnused looks through the calls only when a renewal is due.
 func (l *lease) isUnused() bool {
-	return l.served != nil && l.now().Sub(l.since) > awaitCallsTime && l.now().Sub(l.renewed) >= renewInterval &&
-		!slices.ContainsFunc(l.served, func(a Address) bool { return l.config.InUse(a.Addr) })
+	return l.served != nil && l.now().Sub(l.renewed) >= renewInterval &&
+		!slices.ContainsFunc(l.served, func(a Address) bool { return !l.isIdle(a) })
+}
+
+// isIdle reports whether an address of the lease has no calls, and expects none from another node.
+func (l *lease) isIdle(a Address) bool {
+	return l.served != nil && l.now().Sub(l.since) > awaitCallsTime && !l.config.InUse(a.Addr)
 }
 
 // isInherited reports whether a node that replaces the removed one has one of its addresses. The calls then follow the address there.

@@ -3,6 +3,7 @@ package sites
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -134,6 +135,33 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 	t.Run("phones that reconnect", func(t *testing.T) {
 		b.try(t, kindsWith(func(e endpointKind) bool { return e.reconnects }), restart)
 	})
+	b.finish()
+}
+
+// The old address stays while phones behind a NAT have calls there, and ends after them.
+func TestSurvivalOfAChangedServiceAddress(t *testing.T) {
+	testenv.Long(t)
+	b := newBench(t, true)
+	own := b.process(victim).ServiceAddress
+	restartWith := func(t *trial, address netip.Addr) {
+		t.must(t.process(victim).Stop(t.ctx), t.SetServiceAddress(victim, address), t.process(victim).Restart(t.ctx))
+	}
+	isListed := func(t *trial, a netip.Addr) bool {
+		return strings.Contains(t.do("beta-1", "sites", "show", "alpha"), a.String())
+	}
+	kinds := kindsWith(func(e endpointKind) bool { return e.name == "nat" })
+	for name, address := range map[string]netip.Addr{"replaced": own.Next().Next(), "deleted": {}} {
+		t.Run(name, func(t *testing.T) {
+			b.try(t, kinds, outage{cause: func(t *trial) {
+				restartWith(t, address)
+				t.until("the new address is there", func() bool { return !address.IsValid() || isListed(t, address) })
+				t.pass(30 * time.Second) // longer than an address waits for its calls
+			}, repair: func(t *trial) {
+				t.until("the old address has ended", func() bool { return !isListed(t, own) })
+				restartWith(t, own)
+			}})
+		})
+	}
 	b.finish()
 }
 

@@ -70,7 +70,7 @@ func (c *Cluster) ShareLosses(count func(node string, calls uint32)) (report fun
 func (c *Cluster) KeepAddresses(config serviceaddress.Config) *serviceaddress.Keeper {
 	site := serviceaddress.Peers{View: c.View, Client: c.client, Server: c.server}
 	config.Self, config.Group = registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation}, c.group
-	config.Live, config.Ask = site.Live, site.Ask
+	config.Live, config.Ask, config.AskOwn = site.Live, site.Ask, site.AskOwn
 	c.leases = serviceaddress.NewKeeper(config)
 	site.Serve(c.leases)
 	return c.leases

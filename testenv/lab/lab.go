@@ -329,6 +329,18 @@ func (l *Lab) Readdress(ctx context.Context, name string, to netip.Addr) error {
 	return nil
 }
 
+// SetServiceAddress gives a node another service address for its next start, or none. Plan keeps the original.
+func (l *Lab) SetServiceAddress(name string, to netip.Addr) error {
+	p, err := l.Node(name)
+	if err != nil {
+		return err
+	}
+	n := p.Node
+	n.ServiceAddress = to
+	p.command = l.command(n)
+	return nil
+}
+
 // Callers is the namespace in which callers of a site live, for SIPp and baresip, and
 // for sockets of one's own.
 func (l *Lab) Callers(site string) (*netns.Namespace, error) {
