@@ -20,7 +20,8 @@ calls-1     ^e2e$                     ^Test[A-D]
 calls-2     ^e2e$                     ^Test[E-O]
 calls-3     ^e2e$                     .
 survival-1  ^e2e/sites$               ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
-survival-2  ^e2e/sites$               ^TestSurvival
+survival-2  ^e2e/sites$               ^TestSurvival(At|On)
+survival-3  ^e2e/sites$               ^TestSurvival
 standby-1   ^e2e/sites$               ^TestStandbyOf(Two|Three)Sites
 standby-2   ^e2e/sites$               ^TestStandby
 database    ^e2e/sites$               Database|TimeToTheRoom
@@ -45,6 +46,11 @@ long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
 	run -count=1 -run . ./media/codec/native
+}
+
+step_store() {
+	say "a day of 10,000 stays, which is too much for the race detector"
+	run -count=1 -run '^TestDay$' ./billing/day -args -stays 10000
 }
 
 step_node() {

@@ -72,12 +72,8 @@ func (d *day) must(err error) {
 
 // Under any faults of nodes, clocks and the database, each stay has one correctly priced record, and all money adds up.
 func TestDay(t *testing.T) {
-	n := 10_000
-	if !testenv.LongRun() {
-		n = 600
-	}
 	dir := storetest.Folder(t)
-	live(t, dir, "sqlite://"+dir+"/day.db", cmp.Or(*stays, n))
+	live(t, dir, "sqlite://"+dir+"/day.db", cmp.Or(*stays, 600))
 }
 
 func TestDayOnPostgreSQL(t *testing.T) {
