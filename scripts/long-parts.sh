@@ -5,7 +5,8 @@
 # package and its name. The last rule matches everything, so a new test cannot be left out.
 rules='
 media       ^(media|conference)(/|$)  .
-store       ^(store|billing)(/|$)     .
+store       ^store(/|$)               .
+billing     ^billing(/|$)             .
 release     ^e2e$                     ^TestRelease
 upgrade     ^e2e$                     ^TestUpgrade
 patroni     ^e2e$                     ^TestPatroni
@@ -48,7 +49,7 @@ step_media() {
 	run -count=1 -run . ./media/codec/native
 }
 
-step_store() {
+step_billing() {
 	say "a day of 10,000 stays, which is too much for the race detector"
 	run -count=1 -run '^TestDay$' ./billing/day -args -stays 10000
 }
@@ -160,6 +161,12 @@ run_tests_of() { # PART
 	selection=$(select_tests "$1")
 	while read -ra words && [ ${#words[@]} -gt 0 ]; do
 		side_by_side=()
+		# The lab's network and callers run in the test's process. With the detector they fall behind, which cuts the sites off.
+		if [ "${words[*]:2}" = "$module/e2e/sites" ]; then
+			build_program
+			run -count=1 -timeout 20m -run "${words[0]}" -skip "${words[1]}" "${words[2]}" </dev/null
+			continue
+		fi
 		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cli|server|testenv|chaos)(/|\$)" >/dev/null; then
 			compile_ahead "${words[@]:2}"
 			side_by_side=(-p 1) # phones and nodes keep real time
