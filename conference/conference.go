@@ -178,7 +178,7 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 			return nil, err
 		}
 		// Seats that are reserved but not entered yet count too.
-		if m := c.room.MaxParticipants; m > 0 && len(c.seats) >= m+c.roster.ExtraSeats() {
+		if c.roster.Full(len(c.seats), a.Role) {
 			return nil, roster.ErrFull
 		}
 	}

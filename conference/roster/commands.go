@@ -55,10 +55,20 @@ func (r *Roster) Admits(role store.Role) error {
 		return ErrEnded
 	case r.locked && role != store.RoleModerator:
 		return ErrLocked
-	case r.settings.MaxParticipants > 0 && len(r.members) >= r.settings.MaxParticipants+r.ExtraSeats():
+	case r.Full(len(r.members), role):
 		return ErrFull
 	}
 	return nil
+}
+
+// Full reports whether so many taken seats leave none for a participant of this role. A room whose guests depend on a moderator has one
+// seat more while it has no moderator. Otherwise they could fill it, and then wait and pay for somebody who cannot get in.
+func (r *Roster) Full(taken int, role store.Role) bool {
+	limit := r.settings.MaxParticipants + r.ExtraSeats()
+	if role == store.RoleModerator && r.rules().keyMenu && (r.settings.Moderated || r.lobby.On) && r.Moderators() == 0 {
+		limit++
+	}
+	return r.settings.MaxParticipants > 0 && taken >= limit
 }
 
 // Join adds a participant.
