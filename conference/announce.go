@@ -168,6 +168,11 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	b.playToRoom(0, b.entrySounds(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
 	c, r := b.callers[id], b.last().roster
 	m := r.Member(id)
+	if r.Present() == 2 { // the first one may still be listening to the room's greeting
+		for _, other := range b.callers {
+			other.port.Withdraw(other.voice.say(prompt.FirstIn)[0])
+		}
+	}
 	if welcome := b.room.Prompts.Welcome; c != nil && welcome != "" {
 		c.say(prompt.ID(welcome))
 	}

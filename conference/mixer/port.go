@@ -184,6 +184,21 @@ func (p *Port) Stop() {
 	p.player.stop()
 }
 
+// Playing reports whether sounds of Play are left.
+func (p *Port) Playing() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.player.playing()
+}
+
+// Withdraw discards a sound that Play has queued without a tag, unless it has begun, and reports whether it did. The sound must be
+// comparable.
+func (p *Port) Withdraw(s Sound) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.player.withdraw(s)
+}
+
 // SetVolumes sets the caller's listening and speaking volume, in steps of 3 dB from MinVolume to MaxVolume. The speaking volume
 // applies after automatic gain control.
 func (p *Port) SetVolumes(hear, speak int) {

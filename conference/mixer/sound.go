@@ -1,6 +1,9 @@
 package mixer
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Sound is audio to be played: a prompt, a tone, a recorded name.
 type Sound interface {
@@ -62,6 +65,16 @@ func (p *player) add(tag int, sounds ...Sound) bool {
 }
 
 func (p *player) stop() { p.queue, p.frame = p.queue[:0], 0 }
+
+func (p *player) withdraw(s Sound) bool {
+	for i, q := range p.queue {
+		if q == (queued{sound: s}) && (i > 0 || p.frame == 0) {
+			p.queue = slices.Delete(p.queue, i, i+1)
+			return true
+		}
+	}
+	return false
+}
 
 func (p *player) playing() bool { return len(p.queue) > 0 }
 
