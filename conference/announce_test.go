@@ -3,6 +3,7 @@ package conference
 import (
 	"testing"
 
+	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,5 +22,21 @@ func TestNobodyIsToldThatItIsFirstOnceItHasCompany(t *testing.T) {
 	}
 	if !first.takes(prompt.Welcome) {
 		t.Error("the greeting is lost")
+	}
+}
+
+func TestAGreetingDoesNotDrownTheRecordingAnnouncement(t *testing.T) {
+	h, _ := recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Mode = store.RecordAlways })
+	if first := h.join(store.RoleSpeaker); !first.takes(prompt.IsRecorded) || first.takes(prompt.IsRecorded) {
+		t.Error("the first caller of a recorded room is not told once, after its greeting")
+	}
+	h, _ = recordingHall(t, nil)
+	greeted, host := h.join(store.RoleListenOnly), h.join(store.RoleModerator)
+	host.press("**")
+	if !greeted.takes(prompt.IsRecorded) {
+		t.Error("a caller who is still being greeted is not told afterwards")
+	}
+	if host.takes(prompt.IsRecorded) {
+		t.Error("a caller who has heard the announcement is told again")
 	}
 }

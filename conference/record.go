@@ -220,10 +220,16 @@ func (b *Branch) soundRecording(e roster.Event) {
 	}
 	switch e.Kind {
 	case roster.RecordingStarted:
-		b.playToAll(b.announce.say(recordingPrompt(*e.Recording, prompt.RecordingStarted))...)
-		for id, c := range b.callers {
-			c.recordingAnnounced = b.mode(id).Hears
+		// A caller's own prompts drown an announcement to all, so announceRecording queues one behind them.
+		if b.policy.Announce && e.Recording.By == "" { // it starts by itself, just when the callers are greeted
+			return
 		}
+		for id, c := range b.callers {
+			m := b.mode(id)
+			drowned := b.policy.Announce && !m.Whisper.Private && c.port.Playing()
+			c.recordingAnnounced = m.Hears && !drowned
+		}
+		b.playToAll(b.announce.say(recordingPrompt(*e.Recording, prompt.RecordingStarted))...)
 	case roster.RecordingStopped, roster.RecordingFailed:
 		if b.last().roster.Programs() > 0 {
 			return // they keep hearing
