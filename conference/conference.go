@@ -432,6 +432,7 @@ func (c *Conference) carryOut(decide decision) (gone []*Seat, err error) {
 	}
 	now := c.host.config.Clock.Now().UTC()
 	events, err := decide(c.roster, now)
+	events = append(events, c.recordAfterWaiting(now, events)...)
 	events = append(events, c.callRecorder.follow(c, now, events)...)
 	return c.settle(append(events, c.last.endIfDeserted(c, now)...)), err
 }

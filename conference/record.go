@@ -52,6 +52,15 @@ func (c *Conference) newRecording() roster.Recording {
 	return roster.Recording{ID: store.NewRecordingID(), Conference: c.row.ID, Format: format, Tracks: s.Tracks, Silent: s.Silent}
 }
 
+// recordAfterWaiting starts the recording of a room that is always recorded, if events let a waiting guest in. The lock is held.
+func (c *Conference) recordAfterWaiting(now time.Time, events []roster.Event) []roster.Event {
+	letsIn := func(e roster.Event) bool { return e.Kind == roster.Opened || e.Kind == roster.Admitted }
+	if c.host.config.Recorder == nil || !slices.ContainsFunc(events, letsIn) {
+		return nil
+	}
+	return c.roster.RecordAlways(now, c.newRecording())
+}
+
 // recordingName names the present parties of a bridge, or is "" if the room's name still holds. A focus does not know of the transfers at
 // an earlier one. The lock is held.
 func (c *Conference) recordingName() string {

@@ -374,3 +374,34 @@ func TestARecordingNamesThePresentParties(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAlwaysRecordedRoomRecordsNoWaiting(t *testing.T) {
+	for name, c := range map[string]struct {
+		lobby  bool
+		letsIn func(*hall, guest) error
+	}{
+		"a moderator joins": {false, func(h *hall, _ guest) error { h.join(store.RoleModerator); return nil }},
+		"the guest is promoted": {false, func(_ *hall, g guest) error {
+			return g.seat.Conference().Do(Command{Verb: SetRole, Participant: g.id, Role: store.RoleModerator, By: By{API: "desk"}})
+		}},
+		"the guest is admitted": {true, func(_ *hall, g guest) error {
+			return g.seat.Conference().Do(Command{Verb: Admit, Participant: g.id, By: By{API: "desk"}})
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, _ := recordingHall(t, func(_ *recording.Config, r *Spec) {
+				r.Recording.Mode, r.Lobby, r.Moderated = store.RecordAlways, c.lobby, !c.lobby
+			})
+			g := h.join(store.RoleSpeaker)
+			if g.seat.Latest(roster.ParticipantState{}).Recording.On() {
+				t.Error("it records while its only guest waits")
+			}
+			if err := c.letsIn(h, g); err != nil {
+				t.Fatal(err)
+			}
+			if !g.seat.Latest(roster.ParticipantState{}).Recording.On() {
+				t.Error("it does not record once the guest is in")
+			}
+		})
+	}
+}

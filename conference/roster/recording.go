@@ -38,10 +38,10 @@ func (r *Roster) StartRecording(now time.Time, rec Recording, by By) ([]Event, e
 	})
 }
 
-// RecordAlways starts the recording of a room that is always recorded. It does not restart one that has ended, because that was
-// deliberate or a disk failure.
+// RecordAlways starts the recording of a room that is always recorded, unless everybody waits for a moderator or in the lobby. It does
+// not restart one that has ended, because that was deliberate or a disk failure.
 func (r *Roster) RecordAlways(now time.Time, rec Recording) []Event {
-	if r.ended || r.settings.Record != store.RecordAlways || r.recorded != "" {
+	if r.ended || r.settings.Record != store.RecordAlways || r.recorded != "" || !r.open || r.Present() == 0 {
 		return nil
 	}
 	s := r.step(now, By{})
