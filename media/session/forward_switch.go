@@ -150,6 +150,7 @@ func (f *flow) start(now time.Duration, by *Traffic) {
 		f.splice = splice{ssrc: newest.ssrc, sequence: number - newest.sequence, timestamp: timestamp - newest.timestamp, newest: number}
 		if f.bridge != nil {
 			s.encode.splice = f.splice
+			s.encode.splice.audio = timestamp
 			s.encode.splice.known = newest.known && !f.bridge.filling && s.agreed.PacketTime == FrameTime
 		}
 	})

@@ -152,6 +152,7 @@ type splice struct {
 	sequence  uint16 // ours minus theirs
 	ssrc      uint32 // of the relayed stream
 	timestamp uint32 // ours minus theirs
+	audio     uint32 // our timestamp of the newest relayed audio
 
 	// For claim, in our sequence numbers.
 	newest  uint16 // of the relayed packets
@@ -196,9 +197,9 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 		s.relayEvent(h, payload, now, by)
 		return
 	}
-	e.lay(&h)
+	e.lay(&h, s.agreed.Format.ClockRate, now)
 	next := e.header
-	if s.encrypted() && !e.splice.claim(h.SequenceNumber+e.splice.sequence, next.SequenceNumber) {
+	if !e.splice.claim(h.SequenceNumber+e.splice.sequence, next.SequenceNumber) && (s.encrypted() || e.splice.behind) {
 		return
 	}
 	e.header.SequenceNumber, e.header.Timestamp = h.SequenceNumber+e.splice.sequence, h.Timestamp+e.splice.timestamp
@@ -225,11 +226,25 @@ func (e *encoding) followRelayed(number uint16, end uint32, now time.Duration) {
 	e.pack.drop()
 }
 
-// lay renumbers a relayed packet of audio to continue our stream.
-func (e *encoding) lay(h *relayed) {
-	if !e.splice.known || e.splice.ssrc != h.SSRC {
-		e.splice = splice{known: true, ssrc: h.SSRC,
+// maxLeap is how far a source's clock may run ahead of ours between two packets, as when a network drops the end of a backlog.
+const maxLeap = 5 * time.Second
+
+// lay renumbers a relayed packet of audio to continue our stream. A source may begin a new clock without a new SSRC, as a PBX does when
+// it connects another party. That jump must not reach the listener, which may discard all that follows as late.
+func (e *encoding) lay(h *relayed, clockRate int, now time.Duration) {
+	p := &e.splice
+	since := func(ours uint32) time.Duration {
+		return time.Duration(int32(h.Timestamp+p.timestamp-ours)) * time.Second / time.Duration(clockRate)
+	}
+	switch {
+	case !p.known || p.ssrc != h.SSRC:
+		*p = splice{known: true, ssrc: h.SSRC,
 			sequence: e.header.SequenceNumber - h.SequenceNumber, timestamp: e.header.Timestamp - h.Timestamp}
 		h.Marker = true
+	case int16(h.SequenceNumber+p.sequence-e.header.SequenceNumber) < 0:
+		return // it was overtaken
+	case since(p.audio) < -maxPause || since(e.header.Timestamp) > now-e.relayed.at+maxLeap:
+		p.timestamp, h.Marker = e.header.Timestamp-h.Timestamp, true
 	}
+	p.audio = h.Timestamp + p.timestamp
 }

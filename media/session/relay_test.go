@@ -125,6 +125,39 @@ func TestRelayKeepsGapsAndOrder(t *testing.T) {
 	}
 }
 
+// A PBX may begin a new clock under its old SSRC, as when it connects another party. Some listeners would drop all that follows.
+func TestRelayHidesJumpsOfItsSource(t *testing.T) {
+	for name, c := range map[string]struct {
+		sequence        uint16
+		timestamp, step uint32
+		marked          bool
+	}{
+		"the clock goes back":    {timestamp: 1<<32 - 80000, step: 160, marked: true},
+		"the clock leaps ahead":  {timestamp: 1 << 30, step: 160, marked: true},
+		"the numbers go back":    {sequence: 1<<16 - 9000, timestamp: 1<<32 - 80000, step: 160, marked: true},
+		"a pause keeps its time": {timestamp: 8000, step: 8160},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newRelayPair(t)
+			for i := range 8 {
+				if i == 3 {
+					r.caller.seq, r.caller.ts = r.caller.seq+c.sequence, r.caller.ts+c.timestamp
+				}
+				r.caller.send(r.a, 0, []byte{byte(i)})
+				r.tick()
+			}
+			got := r.got(r.focus)
+			if len(got) < 6 {
+				t.Fatalf("the focus got %v", got)
+			}
+			continuous(t, got)
+			if step := got[3].Timestamp - got[2].Timestamp; step != c.step || got[3].Marker != c.marked || got[4].Marker {
+				t.Errorf("the clock advances by %d, want %d: %v", step, c.step, got)
+			}
+		})
+	}
+}
+
 // Digits pass as events, numbered as the other side has it.
 func TestRelayTranslatesEvents(t *testing.T) {
 	r := newRelayPair(t)
