@@ -3,8 +3,8 @@ package signaling
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -175,19 +175,29 @@ func (r *Registration) turnTo(ctx context.Context, registrar sip.Uri, to candida
 	return nil
 }
 
-// granted returns a registration's lifetime, from our Contact or else from Expires.
+// shortestGuess keeps another binding that is about to expire from causing a burst of renewals.
+const shortestGuess = 30 * time.Second
+
+// granted returns a registration's lifetime, from our Contact or else from Expires. If the registrar or a NAT has rewritten our Contact,
+// any of the bindings may be ours, and the shortest time counts.
 func (r *Registration) granted(res *message) time.Duration {
-	ours, err := parseAddress(r.dialog.state.LocalContact)
-	seconds := res.get("expires")
+	ours, _ := parseAddress(r.dialog.state.LocalContact) // it is our own
+	var possible []time.Duration
 	for _, text := range res.list("contact") {
-		a, bad := parseAddress(text)
-		if errors.Join(err, bad) == nil && strings.EqualFold(a.uri.User, ours.uri.User) && a.uri.Host == ours.uri.Host &&
-			a.uri.Port == ours.uri.Port {
-			seconds = cmp.Or(a.param("expires"), seconds)
+		a, err := parseAddress(text)
+		lasts := seconds(cmp.Or(a.param("expires"), res.get("expires")))
+		if err != nil || lasts == 0 {
+			continue
 		}
+		if strings.EqualFold(a.uri.User, ours.uri.User) && a.uri.Host == ours.uri.Host && a.uri.Port == ours.uri.Port {
+			return lasts
+		}
+		possible = append(possible, lasts)
 	}
-	if n, err := strconv.Atoi(seconds); err == nil && n > 0 {
-		return time.Duration(n) * time.Second
+	general := seconds(res.get("expires"))
+	if len(possible) == 0 {
+		return cmp.Or(general, r.expires)
 	}
-	return r.expires
+	guess := max(slices.Min(possible), min(slices.Max(possible), shortestGuess))
+	return min(guess, cmp.Or(general, guess))
 }

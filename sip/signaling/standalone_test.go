@@ -70,6 +70,35 @@ func TestRegistration(t *testing.T) {
 	}
 }
 
+// A registrar or a NAT may rewrite our Contact, so that the 200 lists a binding that we do not recognize.
+func TestRegistrationLastsNoLongerThanGranted(t *testing.T) {
+	e := serve(t, Config{}, newAnswering())
+	p := newPeer(t, address0(e, "udp"))
+	r := e.Registration(DialRequest{Target: "sip:" + p.wire.addr(), Credentials: &trunkLogin})
+	const rewritten, other = "Contact: <sip:c1234@192.0.2.7>", "Contact: <sip:c1234@192.0.2.8>"
+	for _, c := range []struct {
+		headers []string
+		want    time.Duration
+	}{
+		{[]string{rewritten + ";expires=120"}, 120 * time.Second},
+		{[]string{rewritten + ";expires=12", "Expires: 600"}, 12 * time.Second},
+		{[]string{rewritten, "Expires: 90"}, 90 * time.Second},
+		{[]string{other + ";expires=3000", rewritten + ";expires=120"}, 120 * time.Second},
+		{[]string{other + ";expires=0", rewritten + ";expires=120"}, 120 * time.Second},
+		{[]string{other + ";expires=2", rewritten + ";expires=120"}, shortestGuess},
+		{[]string{"Expires: 90"}, 90 * time.Second},
+		{nil, registerTime},
+	} {
+		var holds time.Duration
+		done := start(func() (err error) { holds, err = r.Renew(t.Context()); return err })
+		p.respond(p.following("REGISTER"), 200, "", c.headers...)
+		succeeds(t, done)
+		if holds != c.want {
+			t.Errorf("with %q it holds for %v, want %v", c.headers, holds, c.want)
+		}
+	}
+}
+
 func TestRegistrationObeysMinExpires(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
