@@ -50,6 +50,15 @@ func (a *address) nameAddr() string {
 	return quote(a.display) + " <" + a.spec + ">"
 }
 
+// hasValidHost checks the host of a SIP URI. sipgo takes any text for a name, and ignores text that follows an IPv6 address.
+func (a *address) hasValidHost() bool {
+	if !strings.HasPrefix(a.uri.Host, "[") {
+		return isToken(a.uri.Host)
+	}
+	_, rest, _ := strings.Cut(a.spec, a.uri.Host)
+	return rest == "" || strings.ContainsAny(rest[:1], ":;?")
+}
+
 // uriUser is the user part, or the number of a tel URI.
 func uriUser(u *sip.Uri) string {
 	if u.Scheme == "urn" {

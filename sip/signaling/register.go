@@ -124,7 +124,8 @@ func readRegister(t *serverTx) (*Register, *refusal) {
 
 func (r *Register) readContact(text string) (Registered, *refusal) {
 	a, err := parseAddress(text)
-	if err != nil || !isSIP(a.uri.Scheme) || len(a.spec) > maxContact || len(a.param("+sip.instance")) > maxContact {
+	// The user's other phones get this contact in each 200, and may refuse a response that they cannot parse.
+	if err != nil || !isSIP(a.uri.Scheme) || !a.hasValidHost() || len(a.spec) > maxContact || len(a.param("+sip.instance")) > maxContact {
 		return Registered{}, badRequest("Malformed Contact")
 	}
 	c := Registered{URI: strings.Clone(a.spec), Instance: strings.Clone(a.param("+sip.instance")), Lasts: longestRegistration}

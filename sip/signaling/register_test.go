@@ -50,6 +50,11 @@ func TestRegister(t *testing.T) {
 		{false, []string{"Contact: *", "Expires: 0"}, 200, ""},
 		{false, []string{"Contact: *"}, 400, ""},
 		{false, []string{phone, "Expires: 1"}, 423, ""},
+		{false, []string{"Contact: <sip:bob@192.168.1.2:5060transport=udp>"}, 400, ""},
+		{false, []string{"Contact: <sip:bob@192.168.1.2transport=udp>"}, 400, ""},
+		{false, []string{"Contact: <sip:bob@[fd00::2]transport=udp>"}, 400, ""},
+		{false, []string{"Contact: <sip:bob@[fd00::2];transport=udp>"}, 200, "<sip:bob@[fd00::2];transport=udp>;expires=3600"},
+		{false, []string{"Contact: <sip:bob@desk_2.invalid>"}, 200, "<sip:bob@desk_2.invalid>;expires=3600"},
 		{false, []string{"Contact: <mailto:bob@example.com>"}, 400, ""},
 		{false, []string{"Contact: " + strings.Repeat("<sip:a@b>,", maxContacts+1)}, 400, ""},
 	} {
