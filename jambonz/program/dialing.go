@@ -37,6 +37,12 @@ type dialed struct {
 	call         callinfo.Call // as the application sees it
 }
 
+// rung is the call to one target.
+type rung struct {
+	id store.CallID
+	*outboundCall
+}
+
 // unmade returns a result that belongs to none of the calls.
 func (dl *dialer) unmade(cause store.ReleaseCause) dialed {
 	e := store.Ending{Cause: cause}
@@ -105,8 +111,9 @@ func (dl *dialer) ring(ctx context.Context, v *verb.Dial, actor rights.Actor, ro
 		dl.background(func() { dl.dialMusic(ctx, v.Music) })
 	}
 	results := make(chan dialed, len(v.Targets))
+	var callees []rung
 	for _, target := range v.Targets {
-		dl.ringTarget(v, ring, target, results)
+		callees = append(callees, dl.ringTarget(v, ring, target, results))
 	}
 	result := dl.unmade(store.CauseError)
 	for range v.Targets {
@@ -123,9 +130,21 @@ func (dl *dialer) ring(ctx context.Context, v *verb.Dial, actor rights.Actor, ro
 			answered.Store(true)
 			return dl.winner(results)
 		case <-seat.Out:
-			return dl.unmade(store.CauseNoAnswer)
+			return dl.giveUp(callees)
 		case <-ctx.Done():
-			return dl.unmade(store.CauseNoAnswer)
+			return dl.giveUp(callees)
+		}
+	}
+	return result
+}
+
+// giveUp reports the end of the calls that still ring, and returns the result of the first. Their own outcomes would come too late if
+// the caller's session ends now.
+func (dl *dialer) giveUp(callees []rung) dialed {
+	result := dl.unmade(store.CauseNoAnswer)
+	for _, callee := range callees {
+		if c, rang := callee.cancel(callee.id); rang && result.call.Known == "" {
+			result.call = c
 		}
 	}
 	return result
@@ -145,7 +164,7 @@ func (dl *dialer) winner(results <-chan dialed) dialed {
 	}
 }
 
-func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) {
+func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) rung {
 	callee := &outboundCall{notify: dl.client.notifyStatus, view: dl.callee()}
 	callee.view.To, callee.view.Payload.To = target.String(), target.String()
 	callee.view.Payload.From = cmp.Or(v.CallerID, callee.view.Payload.From)
@@ -162,17 +181,13 @@ func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results c
 	}
 	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
 	r.Watched = dl.client.reaches(dl.current().StatusHook)
-	r.OnOutcome = func(call store.CallID, e store.Ending) {
-		d := dialed{e, callee.conclude(call, e)}
-		if e.Cause != "" {
-			dl.client.notifyStatus(d.call)
-		}
-		results <- d
-	}
-	if _, err := dl.line.Ring(r); err != nil {
+	r.OnOutcome = func(call store.CallID, e store.Ending) { results <- dialed{e, callee.conclude(call, e)} }
+	id, err := dl.line.Ring(r)
+	if err != nil {
 		dl.client.reportIfFailed(fmt.Errorf("dial %.64s: %w", target, err))
 		r.OnOutcome("", store.Ending{Cause: store.CauseRefused})
 	}
+	return rung{id, callee}
 }
 
 func (dl *dialer) dialMusic(ctx context.Context, address string) {

@@ -3,6 +3,7 @@ package program
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -61,8 +62,51 @@ func TestDial(t *testing.T) {
 				0s enter "100 to bob" as moderator
 				0s ring bob
 				20s leave
-				20s hook /dialed dial_call_sid= dial_call_status=no-answer dial_sip_status=487
+				20s hook /dialed dial_call_sid=to-bob dial_call_status=no-answer dial_sip_status=487
 				20s end program`,
+			notified: `
+				0s to-bob trying 100
+				20s to-bob no-answer 487 *
+				20s call *`,
+		},
+		"each target that rings when the caller hangs up has one final status": {
+			verbs: both,
+			during: func(_ *testing.T, n *testNode, call *fakeLine) {
+				n.at(2)
+				call.hangUp()
+				n.at(3)
+				call.calleeFails("bob", store.CauseCancelled)
+			},
+			want: ringsBob + `
+				0s ring 300
+				2s end hangup
+				2s hook /dialed dial_call_sid=to-bob dial_call_status=no-answer dial_sip_status=487`,
+			notified: `
+				0s to-bob trying 100
+				0s to-300 trying 100
+				2s to-bob no-answer 487 *
+				2s to-300 no-answer 487 *
+				2s call completed *`,
+		},
+		"no target's end is reported twice": {
+			verbs: strings.TrimSuffix(both, "}]") + `, "timeout": 2}, {"verb": "pause", "length": 2}]`,
+			during: func(_ *testing.T, n *testNode, call *fakeLine) {
+				n.at(1)
+				call.calleeFails("bob", store.CauseBusy)
+				n.at(3)
+				call.calleeFails("300", store.CauseCancelled)
+			},
+			want: ringsBob + `
+				0s ring 300
+				2s leave
+				2s hook /dialed dial_call_sid=to-300 dial_call_status=no-answer dial_sip_status=487
+				4s end program`,
+			notified: `
+				0s to-bob trying 100
+				0s to-300 trying 100
+				1s to-bob busy 486 *
+				2s to-300 no-answer 487 *
+				4s call completed *`,
 		},
 		"the first answer cancels the other targets": {
 			verbs: both,

@@ -19,6 +19,7 @@ type outboundCall struct {
 	reported []string
 	finals   []callinfo.Response
 	over     bool
+	failed   bool // its final status has been reported
 }
 
 // maxFinals final responses of a call are kept for their Call-IDs and reason phrases.
@@ -46,10 +47,26 @@ func (o *outboundCall) report(r callinfo.Response) {
 	}
 }
 
-// conclude returns the call as it has been answered, or has failed. The id is empty if the call was refused before it was made.
+// conclude returns the call as it has been answered, or has failed. It reports a failure, once. The id is empty if the call was refused
+// before it was made.
 func (o *outboundCall) conclude(id store.CallID, e store.Ending) callinfo.Call {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	return o.outcome(id, e)
+}
+
+// cancel concludes a call that is no longer wanted, unless it has failed already.
+func (o *outboundCall) cancel(id store.CallID) (_ callinfo.Call, rang bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.failed {
+		return callinfo.Call{}, false
+	}
+	return o.outcome(id, store.Ending{Cause: store.CauseCancelled}), true
+}
+
+// outcome is conclude with the lock held.
+func (o *outboundCall) outcome(id store.CallID, e store.Ending) callinfo.Call {
 	o.view.Known, o.over = id, true
 	if id != "" {
 		o.report(callinfo.Response{})
@@ -57,6 +74,10 @@ func (o *outboundCall) conclude(id store.CallID, e store.Ending) callinfo.Call {
 	c := ended(o.view, e)
 	if i := slices.IndexFunc(o.finals, func(r callinfo.Response) bool { return r.Status == c.SIPStatus }); i >= 0 {
 		c.Response = o.finals[i]
+	}
+	if e.Cause != "" && !o.failed {
+		o.failed = true
+		o.notify(c)
 	}
 	return c
 }
@@ -96,9 +117,7 @@ func (p *Placed) Responded(id store.CallID, r callinfo.Response) { p.call.respon
 
 // Conclude takes the call's failure, or the empty cause for its answer. The returned function waits until all is sent.
 func (p *Placed) Conclude(id store.CallID, e store.Ending) (wait func()) {
-	if c := p.call.conclude(id, e); e.Cause != "" {
-		p.session.client.notifyStatus(c)
-	}
+	p.call.conclude(id, e)
 	return p.session.client.notifier.finish
 }
 
