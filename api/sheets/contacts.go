@@ -20,11 +20,12 @@ var contactAliases = map[string]string{
 	"fullname": "name", "displayname": "name",
 	"givenname": firstName, "vorname": firstName, "nombre": firstName,
 	"familyname": lastName, "surname": lastName, "nachname": lastName, "apellido": lastName, "apellidos": lastName,
-	"companyname": "company", "organization": "company", "organizationname": "company", "firma": "company", "empresa": "company",
+	"companyname": "company", "organization": "company", "organizationname": "company", "organization1name": "company",
+	"firma": "company", "empresa": "company",
 	"phone": "number", "phonenumber": "number", "telephone": "number", "tel": "number", "business": "number", "businessphone": "number",
-	"workphone": "number", "phone1value": "number", "telefon": "number", "telefonnummer": "number", "rufnummer": "number",
+	"workphone": "number", "telefon": "number", "telefonnummer": "number", "rufnummer": "number",
 	"telefongeschäftlich": "number", "teléfono": "number",
-	"mobilephone": "mobile", "mobilenumber": "mobile", "cell": "mobile", "cellphone": "mobile", "phone2value": "mobile",
+	"mobilephone": "mobile", "mobilenumber": "mobile", "cell": "mobile", "cellphone": "mobile",
 	"mobil": "mobile", "mobiltelefon": "mobile", "handy": "mobile", "móvil": "mobile",
 }
 

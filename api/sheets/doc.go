@@ -8,7 +8,7 @@
 //
 //  1. [Parser] reads the file in a child process.
 //  2. The heading row is found and the rows below it are read (headings.go, mapping.go, cells.go). Another phone system's user list is
-//     translated (layouts.go, users.go, passwords.go, domains.go).
+//     translated (layouts.go, users.go, passwords.go, domains.go), and so is an address book (contacts.go, contactnumbers.go).
 //  3. Each row is compared with the stored object, and its differences become a request (plan.go).
 //  4. The requests run on one draft of the store, which is saved only if no row is rejected (import.go).
 package sheets

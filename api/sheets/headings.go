@@ -126,6 +126,9 @@ func (k Kind) matchHeadings(row spreadsheet.Row, mapped []int) (p *plan, score i
 	if !hasKey {
 		return k.matchLayouts(row, mapped)
 	}
+	if k.hasContacts() {
+		p.spares = findSpareNumbers(row, p.columns)
+	}
 	return p, score
 }
 
@@ -183,6 +186,9 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 	if p.foreign != nil {
 		used = append(p.foreign.columns(), used...)
 	}
+	for _, spare := range p.spares {
+		used = append([]int{spare.value, spare.label}, used...)
+	}
 	for _, at := range spreadsheet.Filled(t.Rows[header:]) {
 		if !slices.Contains(used, at) {
 			p.ignored = append(p.ignored, spreadsheet.ColumnName(head, at))
@@ -234,6 +240,7 @@ func (p *plan) cellsOf(row spreadsheet.Row) (cells map[string]string, err error)
 	}
 	if p.kind.hasContacts() {
 		p.tidyContact(cells)
+		p.addSpareNumbers(cells, row)
 	}
 	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" })
 	return cells, err

@@ -19,8 +19,9 @@ import (
 // plan holds the changes of one import.
 type plan struct {
 	kind     Kind
-	columns  []int        // for each column of the kind, its index in the file, or -1
-	foreign  *foreignList // nil if the file has the kind's own headings
+	columns  []int         // for each column of the kind, its index in the file, or -1
+	foreign  *foreignList  // nil if the file has the kind's own headings
+	spares   []spareNumber // of contacts
 	options  UserOptions
 	customer string // as in Importer
 	remarks  remarks
@@ -137,6 +138,9 @@ func (p *plan) prepare(step *step, current object) {
 		if !given || c.body == "" || step.exists() && c.view == "" && c.form != secretCell {
 			continue
 		}
+		if c.form == textCell && step.exists() && isExported(current.at(c.view), cell, step.source.Cell(p.columns[i])) {
+			continue
+		}
 		v, err := p.value(step, i)
 		if err != nil {
 			step.invalid = fmt.Errorf("%s %q: %w", c.heading, problem.Excerpt(cell), err)
@@ -163,6 +167,12 @@ func (p *plan) prepare(step *step, current object) {
 	if p.kind.adjust != nil {
 		step.invalid = p.kind.adjust(p, step, current)
 	}
+}
+
+// isExported reports whether a cell, as read and as written in the file, is the export of a stored text. Such a text may look like
+// clearCell, a formula's error or an escaped text, and a workbook holds it without escaping.
+func isExported(stored any, cell, written string) bool {
+	return stored == cell || stored == written && spreadsheet.Unescape(written) == cell
 }
 
 // value reads a row's cell in one of the kind's columns.

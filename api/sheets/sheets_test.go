@@ -46,7 +46,7 @@ func (r *recorder) Draft(ctx context.Context, do func(context.Context, Draft) er
 
 func (r *recorder) Find(_ context.Context, row Row) (any, error) {
 	for _, o := range r.objects {
-		if o["name"] == row.Name() {
+		if o["name"] == row.Name() || o["id"] == row.Cell("id") {
 			return o, nil
 		}
 	}
@@ -117,6 +117,23 @@ func TestRowsBecomeRequests(t *testing.T) {
 		target := &recorder{objects: []object{{"id": "r1", "name": "Board", "accountId": "a1", "maxParticipants": 10}}}
 		if _, err := importRooms(t, target, headings+c.row+"\n", c.days, false); err != nil || !reflect.DeepEqual(target.saved, c.want) {
 			t.Errorf("%s: requests %q, error %v; want %q", name, target.saved, err, c.want)
+		}
+	}
+}
+
+func TestExportedTextIsImportedUnchanged(t *testing.T) {
+	for _, name := range []string{clearCell, "#N/A", "'=A"} {
+		target := &recorder{objects: []object{{"id": "r1", "name": name}}}
+		export, err := NewExport(t.Context(), Rooms, target)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var file strings.Builder
+		if err := export.WriteXLSX(t.Context(), &file); err != nil {
+			t.Fatal(err)
+		}
+		if report, err := importRooms(t, target, file.String(), "", false); err != nil || report.Same != 1 || len(target.saved) > 0 {
+			t.Errorf("%s: report %+v, requests %q, error %v", name, report, target.saved, err)
 		}
 	}
 }
