@@ -98,11 +98,15 @@ func (r *Register) offerPush(provider string, wakesItself bool) {
 }
 
 // shownURI returns a contact for the 200. A phone finds its own as it has sent it, and sees no other's token.
+// It returns "" for another phone's malformed contact, because a phone may refuse a whole response that it cannot parse.
 func (r *Register) shownURI(c Registered) string {
 	for _, own := range r.Contacts {
 		if own.URI == c.URI && own.Instance == c.Instance {
 			return own.asked.uri
 		}
+	}
+	if a, err := parseAddress("<" + c.URI + ">"); err != nil || !a.hasValidHost() {
+		return ""
 	}
 	return WithoutPush(c.URI)
 }

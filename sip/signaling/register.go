@@ -124,8 +124,7 @@ func readRegister(t *serverTx) (*Register, *refusal) {
 
 func (r *Register) readContact(text string) (Registered, *refusal) {
 	a, err := parseAddress(text)
-	// The user's other phones get this contact in each 200, and may refuse a response that they cannot parse.
-	if err != nil || !isSIP(a.uri.Scheme) || !a.hasValidHost() || len(a.spec) > maxContact || len(a.param("+sip.instance")) > maxContact {
+	if err != nil || !isSIP(a.uri.Scheme) || len(a.spec) > maxContact || len(a.param("+sip.instance")) > maxContact {
 		return Registered{}, badRequest("Malformed Contact")
 	}
 	c := Registered{URI: strings.Clone(a.spec), Instance: strings.Clone(a.param("+sip.instance")), Lasts: longestRegistration}
@@ -156,7 +155,11 @@ func (r *Register) outbound(c Registered) bool {
 func (r *Register) answer(all []Registered) []Header {
 	headers := make([]Header, 0, len(all)+1)
 	for _, c := range all {
-		value := "<" + r.shownURI(c) + ">;expires=" + inSeconds(c.Lasts)
+		uri := r.shownURI(c)
+		if uri == "" {
+			continue
+		}
+		value := "<" + uri + ">;expires=" + inSeconds(c.Lasts)
 		if c.Instance != "" {
 			value += ";+sip.instance=" + quote(c.Instance)
 		}

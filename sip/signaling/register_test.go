@@ -3,8 +3,10 @@ package signaling
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pion/stun/v4"
 )
@@ -51,10 +53,7 @@ func TestRegister(t *testing.T) {
 		{false, []string{"Contact: *"}, 400, ""},
 		{false, []string{phone, "Expires: 1"}, 423, ""},
 		{false, []string{"Contact: <sip:bob@192.168.1.2:5060transport=udp>"}, 400, ""},
-		{false, []string{"Contact: <sip:bob@192.168.1.2transport=udp>"}, 400, ""},
-		{false, []string{"Contact: <sip:bob@[fd00::2]transport=udp>"}, 400, ""},
-		{false, []string{"Contact: <sip:bob@[fd00::2];transport=udp>"}, 200, "<sip:bob@[fd00::2];transport=udp>;expires=3600"},
-		{false, []string{"Contact: <sip:bob@desk_2.invalid>"}, 200, "<sip:bob@desk_2.invalid>;expires=3600"},
+		{false, []string{"Contact: <sip:bob@192.168.1.2transport=udp>"}, 200, "<sip:bob@192.168.1.2transport=udp>;expires=3600"},
 		{false, []string{"Contact: <mailto:bob@example.com>"}, 400, ""},
 		{false, []string{"Contact: " + strings.Repeat("<sip:a@b>,", maxContacts+1)}, 400, ""},
 	} {
@@ -64,6 +63,31 @@ func TestRegister(t *testing.T) {
 		if res.get("contact") != c.answer || res.has("flow-timer") != strings.Contains(c.answer, "reg-id") {
 			t.Errorf("%q gets %v", c.headers, res.fields)
 		}
+	}
+}
+
+// listing is a registrar whose user has other phones.
+type listing struct {
+	granting
+	others []Registered
+}
+
+func (l listing) ServeRegister(context.Context, *Register) ([]Registered, *Rejection) {
+	return l.others, nil
+}
+
+func TestMalformedContactsAreHiddenFromOtherPhones(t *testing.T) {
+	var registrar listing
+	for _, uri := range []string{
+		"sip:bob@192.168.1.2transport=udp", "sip:bob@[fd00::2]transport=udp", "sip:bob@[fd00::2];transport=udp", "sip:bob@desk_2.invalid",
+	} {
+		registrar.others = append(registrar.others, Registered{URI: uri, Lasts: time.Minute})
+	}
+	p := newPeer(t, address0(serve(t, Config{}, registrar), "udp"))
+	p.register(false)
+	want := []string{"<sip:bob@[fd00::2];transport=udp>;expires=60", "<sip:bob@desk_2.invalid>;expires=60"}
+	if got := p.expect("REGISTER", 200).list("contact"); !slices.Equal(got, want) {
+		t.Errorf("the 200 lists %q", got)
 	}
 }
 
