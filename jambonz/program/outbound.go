@@ -55,11 +55,11 @@ func (o *outboundCall) conclude(id store.CallID, e store.Ending) callinfo.Call {
 	return o.outcome(id, e)
 }
 
-// cancel concludes a call that is no longer wanted, unless it has failed already.
+// cancel concludes a call that is no longer wanted, unless it has been answered or has failed.
 func (o *outboundCall) cancel(id store.CallID) (_ callinfo.Call, rang bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.failed {
+	if o.over {
 		return callinfo.Call{}, false
 	}
 	return o.outcome(id, store.Ending{Cause: store.CauseCancelled}), true
