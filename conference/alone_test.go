@@ -20,13 +20,13 @@ import (
 const aloneTimeout = 10 * time.Minute
 
 // outside is the cluster and the dial-outs of a hall.
-type outside struct{ partitioned, old, ringing atomic.Bool }
+type outside struct{ partitioned, old, ringing, cancelled atomic.Bool }
 
 func (o *outside) Partitioned() bool                          { return o.partitioned.Load() }
 func (o *outside) PassesQuestions() bool                      { return !o.old.Load() }
 func (o *outside) Ringing(context.Context, store.RoomID) bool { return o.ringing.Load() }
 func (*outside) Alive(store.Place) bool                       { return true }
-func (*outside) Cancel(context.Context, store.RoomID)         {}
+func (o *outside) Cancel(context.Context, store.RoomID)       { o.cancelled.Store(true) }
 
 // loner is the first participant of a room with aloneTimeout. Its tests run in a synctest bubble.
 type loner struct {

@@ -44,9 +44,11 @@ func (l *lastCaller) endIfDeserted(c *Conference, now time.Time) []roster.Event 
 	return nil
 }
 
-// cancelInvitees stops the calls that ring for a conference that has ended. Their answer would open it again.
+// cancelInvitees stops the calls that ring for a conference that has ended. Their answer would open it again. A stored room that
+// has merely become empty lets them ring, because it also calls people while it has no conference.
 func (c *Conference) cancelInvitees(cause store.ReleaseCause) {
-	if h := c.host; h.config.Invitees != nil && c.room.Opener != "" && !roster.Lost(cause) {
+	wasEnded := c.policy.ConfirmsDialOut && (cause == store.CauseEnded || cause == store.CauseClosed)
+	if h := c.host; h.config.Invitees != nil && (wasEnded || c.room.Opener != "" && !roster.Lost(cause)) {
 		h.notifying.begin(func() { h.config.Invitees.Cancel(h.open, c.room.ID) })
 	}
 }

@@ -71,8 +71,8 @@ func mayCommand(k control.Command, c *callinfo.Call) bool {
 	case control.Ask, control.AskHold, control.Referred, control.Transcribed:
 		return true
 	case control.End:
-		if k.Room != nil { // by the ad-hoc conference for which it rings
-			return k.Room.ID == c.Invited
+		if k.Room != nil { // by the conference for which it rings
+			return k.Room.ID == c.Invited || k.Room.ID == c.CalledBy
 		}
 	case control.Enter, control.Open:
 		return false
