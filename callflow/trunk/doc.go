@@ -6,6 +6,7 @@
 //	request.go  the requests and the media profile that a carrier's settings ask for
 //	routetable.go the route table: the carriers for a number, and the caller ID to present
 //	health.go   carrier health: limits, failures, registration
+//	unregister.go ends the registrations of carriers that were removed or changed
 //	figures.go  counts attempts, delays and durations for each carrier
 //	address.go  recognizes the addresses and certificates of carriers
 //

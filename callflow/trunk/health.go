@@ -29,6 +29,8 @@ const (
 	probeEvery = 10 * time.Second
 	// requestTimeout is how long a carrier has to answer a probe, or to take a registration.
 	requestTimeout = 5 * time.Second
+	// obsoleteTimeout is how long the end of an obsolete registration may delay its successor.
+	obsoleteTimeout = time.Second
 	// maxRegisterBackoff is the longest pause after a registrar has refused the credentials.
 	maxRegisterBackoff = 5 * time.Minute
 )
@@ -224,7 +226,7 @@ func (d *CarrierHealth) Condition(c store.Carrier) Condition {
 
 // Run probes carriers that are down, and registers with those that require it, until ctx is done.
 func (d *CarrierHealth) Run(ctx context.Context) error {
-	defer d.unregister()
+	defer func() { unregister(context.Background(), requestTimeout, d.obsolete(nil)) }()
 	for range pacing.Every(ctx, pacing.Aligned(d.clock), time.Second) {
 		_ = contain.Do("carriers", d.logger, func() error { d.poll(ctx); return nil })
 	}
@@ -238,6 +240,7 @@ func (d *CarrierHealth) poll(ctx context.Context) {
 		return // the database is unavailable: keep the current state
 	}
 	d.latest.Store(&k)
+	unregister(ctx, obsoleteTimeout, d.obsolete(k.carriers)) // first, because the new address may be that of the same registrar
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var asked sync.WaitGroup
@@ -349,19 +352,4 @@ func (d *CarrierHealth) noteRegistration(c store.Carrier, holds time.Duration, e
 		s.backoff = min(max(probeEvery, 2*s.backoff), maxRegisterBackoff)
 		s.renewAt = now.Add(s.backoff)
 	}
-}
-
-// unregister is called at shutdown.
-func (d *CarrierHealth) unregister() {
-	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
-	defer cancel()
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	var ends sync.WaitGroup
-	for _, s := range d.states {
-		if r := s.register; r != nil {
-			ends.Go(func() { _ = r.End(ctx) })
-		}
-	}
-	ends.Wait()
 }
