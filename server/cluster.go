@@ -59,7 +59,7 @@ func (n *Node) serveCluster(context.Context) error {
 	n.cluster.ShareGuesses(n.guard)
 	n.cluster.SharePhones(phonerpc.PhonesOf(n.calls))
 	n.cluster.Carriers().Join(n.carrierTracker.Trends, n.carrierTracker.AnswerRatios)
-	n.cluster.ShareCalls(n.control, orders)
+	n.cluster.ShareCalls(n.control, n.control.Board(), orders)
 	n.recordings.Serve(orders.WithSIPUsers(auth.SIPUsers{
 		Directory: n.storage.Reader, Realm: n.config.Calls.Realm, Keys: n.links, SignOuts: websession.NewSignOuts(n.office.State),
 	}))

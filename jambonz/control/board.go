@@ -23,6 +23,9 @@ type Cluster interface {
 	Others() []Node
 	// IsReplicated reports whether the site has a call's checkpoint, so that some node has the call or is about to take it over.
 	IsReplicated(call store.CallID) bool
+	// First claims a key at its node, and returns the call that has claimed it first. answered is false if the key is this node's,
+	// or if its node does not answer.
+	First(ctx context.Context, key Key, call store.CallID) (first store.CallID, answered bool)
 }
 
 // Here is this node.
@@ -42,6 +45,7 @@ type Board struct {
 	clock   clockwork.Clock
 	glances glances
 	owners  owners
+	claims  Memory
 }
 
 // NewBoard returns a Board.

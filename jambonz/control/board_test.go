@@ -70,6 +70,8 @@ type others []Node
 func (o others) Others() []Node                    { return o }
 func (others) IsReplicated(call store.CallID) bool { return call == "moving" }
 
+func (others) First(context.Context, Key, store.CallID) (store.CallID, bool) { return "", false }
+
 func board(here *node, nodes ...Node) *Board {
 	return NewBoard(here, others(nodes), clockwork.NewRealClock())
 }

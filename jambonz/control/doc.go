@@ -9,4 +9,5 @@
 //	board.go    sends queries and commands to all nodes
 //	joining.go  commands that involve two calls
 //	once.go     idempotency keys: a repeated command is executed once
+//	first.go    picks one of several calls that would all report the same event
 package control

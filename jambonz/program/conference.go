@@ -212,19 +212,34 @@ func (cs *conferences) stream(ctx context.Context, want verb.Listen) error {
 	return err
 }
 
-// notifyEvents sends the subscribed events to the statusHook. The first caller reports the start, and the last one the end.
+// notifyEvents sends the subscribed events to the statusHook.
 func (cs *conferences) notifyEvents(v *verb.Conference, me callinfo.Call, events ...string) {
 	if v.StatusHook.URL == "" {
 		return
 	}
 	members := cs.members(context.Background(), me)
-	alone := !slices.ContainsFunc(members, func(c callinfo.Call) bool { return c.ID != me.ID })
 	for _, event := range events {
-		if slices.Contains(v.StatusEvents, event) && (alone || event == "join" || event == "leave") {
+		if slices.Contains(v.StatusEvents, event) && cs.reports(event, me, members) {
 			cs.client.notify(verbHook, v.StatusHook, object{"event": event, "conference_sid": fmt.Sprintf("conf:%s:%s", me.Account, v.Name),
 				"friendly_name": v.Name, "members": len(members), "time": cs.now().UTC()})
 		}
 	}
+}
+
+// reports decides whether this call reports an event. The first caller reports the start, and the last one the end. Callers who
+// join or leave at the same moment may each seem to be that caller, so the board picks one of them.
+func (cs *conferences) reports(event string, me callinfo.Call, members []callinfo.Call) bool {
+	var rival func(callinfo.Call) bool
+	switch event {
+	case "start":
+		rival = func(c callinfo.Call) bool { return c.Participant < me.Participant } // the ids are ordered by time
+	case "end":
+		rival = func(c callinfo.Call) bool { return c.ID != me.ID }
+	default:
+		return true
+	}
+	key := control.KeyOf(string(me.Conference), event)
+	return !slices.ContainsFunc(members, rival) && cs.config.Board.IsFirst(context.Background(), key, me.ID)
 }
 
 // coach lets only the first member with a tag hear the caller. The empty tag lets everybody.

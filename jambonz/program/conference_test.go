@@ -1,9 +1,13 @@
 package program
 
 import (
+	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -17,6 +21,32 @@ func released(at float64) func(*testing.T, *testNode, *fakeLine) {
 		n.at(at)
 		call.release()
 	}
+}
+
+// Each of these callers may count all others, or none of them.
+func TestCallersWhoComeAndGoTogetherReportOneStartAndOneEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		verbs := `[{"verb": "conference", "name": "team", "statusHook": "http://app.test/status/room", "statusEvents": ["start", "end"]}]`
+		n := newTestNode(t, nil)
+		n.config.Board = control.NewBoard(slowList{n}, nil, n.config.Clock)
+		calls := []*fakeLine{n.start(t, "ann", verbs), n.start(t, "bob", verbs), n.start(t, "eve", verbs)}
+		n.at(5)
+		for _, call := range calls {
+			call.release()
+		}
+		n.finish(t)
+		n.notifications.check(t, `
+			1s /status/room * event=start friendly_name=team members=3 *
+			6s /status/room * event=end friendly_name=team members=0 *`, false)
+	})
+}
+
+// slowList takes a second to list the calls.
+type slowList struct{ *testNode }
+
+func (s slowList) Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Call, error) {
+	time.Sleep(time.Second)
+	return s.testNode.Live(ctx, f)
 }
 
 func TestConference(t *testing.T) {

@@ -73,8 +73,9 @@ func (c *Cluster) ServeRecordings(archive peers.Archive, users Users) {
 }
 
 // ShareCalls lets other nodes list and control this node's calls.
-func (c *Cluster) ShareCalls(local control.Node, users Users) {
+func (c *Cluster) ShareCalls(local control.Node, board *control.Board, users Users) {
 	control.Serve(c.server, local, users.MayControl)
+	control.ServeClaims(c.server, board)
 }
 
 // ShareClients lets calls reach the applications that have connected to other nodes.

@@ -70,7 +70,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareGuesses(nil)
 	c.SharePhones(noPhones{})
 	c.Carriers().Join(new(trend.Log), new(trend.Monitor))
-	c.ShareCalls(nil, users)
+	c.ShareCalls(nil, nil, users)
 	c.ShareClients(new(tunnel.Hub))
 	c.ShareEvents(events.New(events.Config{Site: "a", Keep: events.DefaultKeep, Clock: clock, Logger: logger}))
 	c.Leasing().Serve(nil)
