@@ -41,8 +41,7 @@ packages    .                         .
 
 # A part runs its function prepare_PART, the tests of its rules, and its function step_PART. It need not have the functions.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
-scenario_parts=8
-long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation)
+long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -111,23 +110,13 @@ step_exploration() {
 
 step_chaos() {
 	say "random users and random faults"
-	CGO_ENABLED=0 go build -o "$work/conclave" ./cmd/conclave
-	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "${TMPDIR:-/tmp}/conclave-chaos"
+	"${hastily[@]}" go build -o "$work/conclave" ./cmd/conclave
+	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "$chaos_reports"
 }
 
-# Runs a share of the built-in scenarios. Each goes to the part that is shortest so far, the longest first; a lab takes some 25 s more.
-run_scenarios() { # N
-	local names
-	say "built-in chaos scenarios, part $1 of $scenario_parts"
-	CGO_ENABLED=0 go build -tags faults -o "$work/conclave-faults" ./cmd/conclave # wrong clocks need the tag
-	names=$("$work/conclave-faults" chaos list | awk 'NR > 1 { n = split($2, t, "m"); print (n > 1 ? t[1] * 60 + t[2] : t[1]) + 25, $1 }' |
-		sort -k1,1nr -k2 | awk -v parts="$scenario_parts" -v wanted="$1" '{
-			part = 1
-			for (i = 2; i <= parts; i++) if (seconds[i] < seconds[part]) part = i
-			seconds[part] += $1
-			if (part == wanted) print $2
-		}')
-	"$work/conclave-faults" chaos run $names --report "${TMPDIR:-/tmp}/conclave-chaos"
+step_faults() {
+	say "the tests find each planted fault"
+	scripts/faults
 }
 
 # Prints a line "RUN SKIP PACKAGE..." for each go test command of a part.

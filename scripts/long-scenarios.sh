@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# The parts scenarios-N of scripts/test --long, which sources this file. Together they run all built-in chaos scenarios.
+
+scenario_parts=4
+chaos_reports=${TMPDIR:-/tmp}/conclave-chaos
+# The exit status of a run whose timing was violated only while the machine was saturated.
+inconclusive=3
+
+# Prints a part's scenarios, the longest first. Each goes to the part that is shortest so far; a lab takes some 25 s more than it lasts.
+scenarios_of() { # N
+	"$work/conclave-faults" chaos list | awk 'NR > 1 { n = split($2, t, "m"); print (n > 1 ? t[1] * 60 + t[2] : t[1]) + 25, $1 }' |
+		sort -k1,1nr -k2 | awk -v parts="$scenario_parts" -v wanted="$1" '{
+			part = 1
+			for (i = 2; i <= parts; i++) if (seconds[i] < seconds[part]) part = i
+			seconds[part] += $1
+			if (part == wanted) print $2
+		}'
+}
+
+# Prints the CPU time that a lab could have had since the boot, and all CPU time. Processes with a nice value give way to a lab.
+cpu_ticks() { awk '$1 == "cpu" { print $3 + $5 + $6, $2 + $3 + $4 + $5 + $6 + $7 + $8 + $9 }' /proc/stat; }
+
+# Succeeds if half of the CPU time is unused during the next seconds, which are enough to see a lab that has just begun.
+cpu_is_spare() {
+	local before after
+	read -ra before <<<"$(cpu_ticks)"
+	sleep 5
+	read -ra after <<<"$(cpu_ticks)"
+	[ $((2 * (after[0] - before[0]))) -ge $((after[1] - before[1])) ]
+}
+
+run_scenario() { # NAME
+	local status=0 start=$SECONDS result
+	"$work/conclave-faults" chaos run "$1" --report "$chaos_reports" >"$work/$1.log" 2>&1 </dev/null || status=$?
+	echo "$status" >"$work/$1.status"
+	case $status in
+	0) result=passed ;;
+	"$inconclusive") result=inconclusive ;;
+	*) result=FAILED ;;
+	esac
+	printf '%-36s %4d s  %s\n' "$1" $((SECONDS - start)) "$result"
+}
+
+# A scenario waits most of its time, so the next one begins as soon as there is CPU time for it. An inconclusive one runs again alone.
+run_scenarios() { # N
+	local names name
+	say "built-in chaos scenarios, part $1 of $scenario_parts"
+	"${hastily[@]}" go build -tags faults -o "$work/conclave-faults" ./cmd/conclave # wrong clocks need the tag
+	names=$(scenarios_of "$1")
+	for name in $names; do
+		while [ -n "$(jobs -rp)" ] && ! cpu_is_spare; do :; done
+		run_scenario "$name" &
+	done
+	wait
+	for name in $names; do
+		[ "$(<"$work/$name.status")" -ne "$inconclusive" ] || run_scenario "$name"
+		[ "$(<"$work/$name.status")" -eq 0 ] || { cat "$work/$name.log"; fail_stage; }
+	done
+}
