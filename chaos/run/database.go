@@ -99,6 +99,16 @@ func (w *databaseWatch) readLedger(ctx context.Context) {
 	w.ledger.note(time.Now(), present)
 }
 
+// waive lets an entry vanish. A payment that was not acknowledged may be committed, and then be lost for good.
+func (w *databaseWatch) waive(entry string) {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.ledger.waived = append(w.ledger.waived, entry)
+}
+
 // readAlarms asks the first node that answers.
 func (w *databaseWatch) readAlarms(ctx context.Context) {
 	for _, node := range w.nodes() {
@@ -164,12 +174,16 @@ func (w *databaseWatch) readStrayWrites(ctx context.Context) {
 type ledgerWatch struct {
 	known   map[string]bool
 	missing map[string]int // to the index of its loss
+	waived  []string       // they count as present
 	losses  []history.Loss
 }
 
 func (l *ledgerWatch) note(now time.Time, present map[string]bool) {
 	if l.known == nil {
 		l.known, l.missing = map[string]bool{}, map[string]int{}
+	}
+	for _, entry := range l.waived {
+		present[entry] = true
 	}
 	vanished := 0
 	for entry := range l.known {

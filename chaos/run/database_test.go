@@ -24,3 +24,16 @@ func TestLedgerWatchFindsLosses(t *testing.T) {
 		t.Errorf("losses %+v, want %+v", l.losses, want)
 	}
 }
+
+func TestUnacknowledgedPaymentsMayVanish(t *testing.T) {
+	var w databaseWatch
+	at := func(second int64) time.Time { return time.Unix(second, 0) }
+	w.ledger.note(at(0), map[string]bool{"refused early": true, "refused late": true, "acknowledged": true})
+	w.waive("refused early")
+	w.ledger.note(at(1), map[string]bool{})
+	w.waive("refused late")
+	w.ledger.note(at(2), map[string]bool{})
+	if want := []history.Loss{{From: at(1), Entries: 2, Missing: 1}}; !slices.Equal(w.ledger.losses, want) {
+		t.Errorf("losses %+v, want %+v", w.ledger.losses, want)
+	}
+}

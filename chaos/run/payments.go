@@ -53,6 +53,7 @@ func (r *runner) pay(ctx context.Context, nth int, node string) history.Payment 
 	entry := admin.Fields{"id": uuid.Must(uuid.NewV7()), "amount": money(p.Amount), "reason": p.Reason}
 	if err := r.system.API(node).Do(ctx, admin.Post(admin.Path("/accounts/%s/%s", r.name, paymentPaths[p.Kind]), entry)); err != nil {
 		p.Failure = err.Error()
+		r.database.waive(p.Reason)
 	}
 	if p.Kind == "refund" {
 		p.Amount = -p.Amount
