@@ -20,7 +20,7 @@ scenarios_of() { # N
 # Prints the CPU time that a lab could have had since the boot, and all CPU time. Processes with a nice value give way to a lab.
 cpu_ticks() { awk '$1 == "cpu" { print $3 + $5 + $6, $2 + $3 + $4 + $5 + $6 + $7 + $8 + $9 }' /proc/stat; }
 
-# Succeeds if half of the CPU time is unused during the next seconds, which are enough to see a lab that has just begun.
+# Succeeds if half of the CPU time is unused during the next seconds.
 cpu_is_spare() {
 	local before after
 	read -ra before <<<"$(cpu_ticks)"
@@ -50,6 +50,7 @@ run_scenarios() { # N
 	for name in $names; do
 		while [ -n "$(jobs -rp)" ] && ! cpu_is_spare; do :; done
 		run_scenario "$name" &
+		sleep 18 # its lab starts, and its callers join
 	done
 	wait
 	for name in $names; do
