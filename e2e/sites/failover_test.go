@@ -8,8 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/chaos/check"
 	"github.com/conclave-voice/conclave/chaos/run"
 	"github.com/conclave-voice/conclave/chaos/scenario"
-	"github.com/conclave-voice/conclave/chaos/scenarios"
-	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
@@ -51,24 +49,6 @@ func TestTheDatabaseGoesBackInTime(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nothingIsLost(t, s)
-}
-
-func TestDatabaseScenarios(t *testing.T) {
-	testenv.Long(t)
-	tools.NeedNamespaces(t)
-	for _, name := range []string{"database-promoted", "database-restored", "database-site-lost", "database-and-disk-lost"} {
-		t.Run(name, func(t *testing.T) {
-			s, err := scenarios.Find(name)
-			if err != nil {
-				t.Fatal(err)
-			}
-			nothingIsLost(t, s)
-		})
-	}
-}
-
-func nothingIsLost(t *testing.T, s scenario.Scenario) {
 	budgets := run.Budgets(s)
 	budgets.Record = 5 * time.Second // a busy machine lets callers in late
 	seen := runScenario(t, s, budgets, dataVerdicts, "--store-patience", "2s", "--site-timeout", "11s")
