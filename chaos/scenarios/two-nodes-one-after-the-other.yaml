@@ -4,7 +4,7 @@ wan: delay 20ms
 rooms:
   red:
     home: a
-    callers: 2 moderators at a, 2 listeners at a, 1 speaker at b, 1 listener at b
+    callers: 2 moderators at a, 2 listeners at a, 1 moderator at b, 1 listener at b
 lasts: 1m10s
 faults:
   - at 10s for 10s: kill focus of red
