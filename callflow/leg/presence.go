@@ -135,8 +135,8 @@ func (p *Presence) MissedAnswer() bool {
 	if d := l.Dialog(); d == nil || d.Confirmed() || p.sentBye {
 		return false
 	}
+	since := l.config.Clock.Now().Sub(p.pickedUp) // before Quiet, so that a delay between the two cannot look like media after the answer
 	quiet, expected := l.Quiet()
-	since := l.config.Clock.Now().Sub(p.pickedUp)
 	return since > ackDelay && (quiet >= since || expected && p.LastMedia().IsZero())
 }
 

@@ -1,11 +1,15 @@
 package leg
 
 import (
+	"context"
+	"fmt"
 	"net"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/emiago/sipgo/sip"
+	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -67,6 +71,55 @@ func scriptedPhone(t *testing.T, script statuses) string {
 	})
 	t.Cleanup(func() { conn.Close(); serving.Wait() })
 	return uri
+}
+
+// lateClock is read after a delay, as by a goroutine that waits for a CPU.
+type lateClock struct {
+	clockwork.Clock
+	delay time.Duration
+}
+
+func (c lateClock) Now() time.Time {
+	c.Sleep(c.delay)
+	return c.Clock.Now()
+}
+
+// pickUp answers a call after early media.
+type pickUp struct {
+	leg  *Leg
+	done chan error
+}
+
+func (p pickUp) ServeInvite(_ context.Context, in *signaling.Invite) {
+	answer, err := p.leg.Describe(in)
+	if err == nil {
+		err = p.leg.Progress(in, answer)
+	}
+	if err == nil {
+		err = p.leg.PickUp()
+	}
+	p.done <- err
+}
+
+func TestABusyNodeKnowsThatACallerHasMissedTheAnswer(t *testing.T) {
+	l, _ := open(t, Peer{})
+	node := pickUp{l, make(chan error, 1)}
+	address := serve(t, signaling.Config{}, node).Addrs()[0].Addr
+	conn, err := net.Dial("udp", address.String())
+	must(t, err)
+	defer conn.Close()
+	_, err = fmt.Fprintf(conn, "INVITE sip:room@%[1]s SIP/2.0\r\nVia: SIP/2.0/UDP %[2]s;branch=z9hG4bK1\r\nMax-Forwards: 70\r\n"+
+		"From: <sip:caller@%[2]s>;tag=1\r\nTo: <sip:room@%[1]s>\r\nCall-ID: without-ack\r\nCSeq: 1 INVITE\r\n"+
+		"Contact: <sip:caller@%[2]s>\r\nContent-Type: application/sdp\r\nContent-Length: %[3]d\r\n\r\n%[4]s",
+		address, conn.LocalAddr(), len(carrierSDP), carrierSDP)
+	must(t, err)
+	must(t, <-node.done)
+	defer l.Dialog().Abandon()
+
+	l.config.Clock = lateClock{l.config.Clock, ackDelay}
+	if !l.Presence().MissedAnswer() {
+		t.Error("the caller, who has sent nothing, would be charged")
+	}
 }
 
 func TestAnAuditHasTheLastWordOnWhetherACallExists(t *testing.T) {

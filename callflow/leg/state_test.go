@@ -23,7 +23,12 @@ func (carrier) Offer([]byte) ([]byte, error) { return []byte(carrierSDP), nil }
 func (carrier) Ended(signaling.End)          {}
 
 func endpoint(t *testing.T, observe func(bool, netip.AddrPort, []byte)) *signaling.Endpoint {
-	e, err := signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}}, Observe: observe}, carrier{})
+	return serve(t, signaling.Config{Observe: observe}, carrier{})
+}
+
+func serve(t *testing.T, c signaling.Config, h signaling.Handler) *signaling.Endpoint {
+	c.Listen = []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}}
+	e, err := signaling.Listen(c, h)
 	if err != nil {
 		t.Fatal(err)
 	}
