@@ -97,3 +97,19 @@ func TestALateCalleeJoinsOnlyWhereAPartyIsMissing(t *testing.T) {
 	}
 	expect("that one is being replaced", nil)
 }
+
+// The agent was granted the caller by a node that had lost both, so this focus has no transfer.
+func TestAnAgentReplacesTheQueueWithoutATransfer(t *testing.T) {
+	for _, use := range []roster.Use{roster.UseWaiting, ""} {
+		h := newHall(t, func(c *Config, room *Spec) { room.TwoParty, c.CallOut = true, func(CallOut) {} })
+		caller, queue := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+		queue.seat.leg.Use = use
+		agent := h.join(store.RoleSpeaker)
+		if !caller.seat.isIn() || !agent.seat.isIn() || queue.seat.isIn() != (use == "") {
+			t.Fatalf("use %q: in are the caller %v, the agent %v, the queue %v", use, caller.seat.isIn(), agent.seat.isIn(), queue.seat.isIn())
+		}
+		if use != "" && queue.released(t).Cause != store.CauseLeft {
+			t.Error("the queue's call does not end as after a transfer")
+		}
+	}
+}

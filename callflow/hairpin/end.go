@@ -31,6 +31,7 @@ type end struct {
 
 	hasDialog call.Latch // of an inbound call; it is not set while that is being restored
 	reinvited call.Latch // after a failover
+	replaced  call.Latch // see Replaced
 	held      atomic.Bool
 	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
 	ourFault  atomic.Pointer[time.Time]  // see OurFaultBeyond
@@ -59,6 +60,12 @@ func CallerCodecs(c *call.Call) offeranswer.Codecs {
 		return e.callerCodecs
 	}
 	return ""
+}
+
+// Replaced reports whether another party has taken the place of an inbound call's hairpin in the caller's bridge.
+func Replaced(c *call.Call) bool {
+	e, found := call.Find[*end](c)
+	return found && e.replaced.IsSet()
 }
 
 // Declare tells the caller's bridge what the service that an inbound call has reached does with the conversation. It does nothing
@@ -92,6 +99,10 @@ func (e *end) Handle(event call.Event) bool {
 	case call.Tick:
 		e.tellOutage()
 		e.endIfOrphaned(event.Now)
+	case call.Releasing:
+		if other := e.other(); other != nil && event.Cause == store.CauseLeft {
+			other.replaced.Set()
+		}
 	case call.Vanishing:
 		if other := e.other(); other != nil && e.call.Failover.EndedElsewhere() {
 			other.orphaned.Store(new(e.call.Now()))

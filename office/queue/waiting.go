@@ -139,7 +139,7 @@ func (w *waiting) conclude() {
 		absent.Called = c.Party.Outside
 		w.report("callback")
 		w.app.addAbsentee(absent)
-	case w.state.IsClaimed():
+	case w.state.IsClaimed() || hairpin.Replaced(c):
 		w.report("answered")
 	default:
 		w.report("abandoned")
