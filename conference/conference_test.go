@@ -183,16 +183,21 @@ func (h *hall) join(role store.Role) guest {
 	if err != nil {
 		h.t.Fatal(err)
 	}
+	g.port = h.newPort()
+	if err := g.seat.Enter(g.port, nil); err != nil {
+		h.t.Fatal(err)
+	}
+	return g
+}
+
+func (h *hall) newPort() *mixer.Port {
+	h.t.Helper()
 	media, err := session.Open(h.ports, codec.NewRegistry())
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	h.t.Cleanup(media.Close)
-	g.port = mixer.NewPort(media, nil)
-	if err := g.seat.Enter(g.port, nil); err != nil {
-		h.t.Fatal(err)
-	}
-	return g
+	return mixer.NewPort(media, nil)
 }
 
 // press sends keys.

@@ -211,15 +211,16 @@ func (c *Conference) resumeTransfer(r *roster.Roster, now time.Time, a *Attempt)
 }
 
 // dropWaitingPlace removes a queue, a menu or a park slot from a bridge whose caller has got another party without a transfer. A
-// node that resumes from a stall may grant a caller who has failed over, and the new focus knows nothing of that. The lock is held.
-func (c *Conference) dropWaitingPlace(r *roster.Roster, now time.Time) []roster.Event {
+// node that resumes from a stall may grant a caller who has failed over, and the new focus knows nothing of that. Only a place that has
+// rejoined earlier is removed, because the parties of an attended transfer may enter before its request arrives. The lock is held.
+func (c *Conference) dropWaitingPlace(r *roster.Roster, now time.Time, entered *Seat) []roster.Event {
 	if !c.policy.TwoParty || r.Len() < 3 || r.Transferring() {
 		return nil
 	}
 	var place store.ParticipantID
 	others := 0
 	for _, m := range r.Members() {
-		if s := c.seats[m.ID]; s != nil && s.leg.Use == roster.UseWaiting {
+		if s := c.seats[m.ID]; s != nil && s != entered && s.before != nil && s.leg.Use == roster.UseWaiting {
 			place = m.ID
 		} else if !m.Program {
 			others++

@@ -100,16 +100,34 @@ func TestALateCalleeJoinsOnlyWhereAPartyIsMissing(t *testing.T) {
 
 // The agent was granted the caller by a node that had lost both, so this focus has no transfer.
 func TestAnAgentReplacesTheQueueWithoutATransfer(t *testing.T) {
-	for _, use := range []roster.Use{roster.UseWaiting, ""} {
+	for name, c := range map[string]struct {
+		use                          roster.Use
+		rejoined, entersLast, leaves bool
+	}{
+		"a queue after a failover":                {use: roster.UseWaiting, rejoined: true, leaves: true},
+		"a phone after a failover":                {rejoined: true},
+		"a queue that is about to be transferred": {use: roster.UseWaiting},
+		"a queue that is a transfer's target":     {use: roster.UseWaiting, rejoined: true, entersLast: true},
+	} {
 		h := newHall(t, func(c *Config, room *Spec) { room.TwoParty, c.CallOut = true, func(CallOut) {} })
-		caller, queue := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
-		queue.seat.leg.Use = use
-		agent := h.join(store.RoleSpeaker)
-		if !caller.seat.isIn() || !agent.seat.isIn() || queue.seat.isIn() != (use == "") {
-			t.Fatalf("use %q: in are the caller %v, the agent %v, the queue %v", use, caller.seat.isIn(), agent.seat.isIn(), queue.seat.isIn())
+		caller, other := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
+		third, err := h.admit(store.RoleSpeaker)
+		if err != nil {
+			t.Fatal(err)
 		}
-		if use != "" && queue.released(t).Cause != store.CauseLeft {
-			t.Error("the queue's call does not end as after a transfer")
+		place, party := other.seat, third.seat
+		if c.entersLast {
+			place, party = party, place
+		}
+		place.leg.Use = c.use
+		if c.rejoined {
+			place.before = &roster.ParticipantState{Role: store.RoleSpeaker, Open: true}
+		}
+		if err := third.seat.Enter(h.newPort(), nil); err != nil {
+			t.Fatal(err)
+		}
+		if !caller.seat.isIn() || !party.isIn() || place.isIn() == c.leaves {
+			t.Errorf("%s: it is in: %v, the caller: %v, the other party: %v", name, place.isIn(), caller.seat.isIn(), party.isIn())
 		}
 	}
 }
