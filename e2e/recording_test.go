@@ -104,8 +104,9 @@ func TestRecording(t *testing.T) {
 	command(t, ctx, n, "rooms", "edit", "Demo room", "--record-tracks")
 	host, one, two := silent(t, "host"), phone(t, 1, baresip.Options{}), phone(t, 2, baresip.Options{InfoDigits: true})
 	dialIn(t, ctx, n, host, hostCode)
+	w.hears(ctx, host, prompt.FirstIn) // a caller who is still being greeted is told of the recording afterwards, in other words
 	dialIn(t, ctx, n, one, guestCode)
-	joined(t, ctx, n, 2)
+	w.hears(ctx, one, prompt.OneOther)
 	must(t, host.Hears(ctx, tone.Caller(1), time.Second))
 	must(t, host.SendDigits(ctx, "**"))
 	for _, p := range []*baresip.Phone{host, one} {
