@@ -53,9 +53,6 @@ func (w *world) recordOf(c *call) (kind, what string) {
 	if len(times) == 0 && w.lostAtOnce(c) {
 		return "", "" // the stay was never reported after its start, so it is free
 	}
-	if len(times) == 0 && w.joinedAtCutOffNode(c) {
-		return "", "" // the node that took the call over asked for the code again, and its record would replace that stay's
-	}
 	if len(times) == 0 {
 		return "no stay", fmt.Sprintf("was in the room from %s to %s, and the database knows of no stay", clock(c.joined.from), clock(c.Ended))
 	}
@@ -91,21 +88,6 @@ func (w *world) lostAtOnce(c *call) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		return slices.Contains(silencing, f.Kind) && slices.Contains(f.nodes, c.Node) &&
 			f.from.After(c.Answered) && f.from.Before(c.joined.from.Add(w.budgets.Heartbeat)) && c.hearsNobodyAfter(f.from)
-	})
-}
-
-// joinedAtCutOffNode reports whether a caller entered its room at a node that had just lost its site, failed over, and was in no room
-// afterwards. A prompt may pass for a voice for a moment.
-func (w *world) joinedAtCutOffNode(c *call) bool {
-	if len(c.Moves) == 0 || c.Moves[0].After(c.joined.from.Add(w.budgets.Heartbeat)) {
-		return false
-	}
-	var heard time.Duration
-	for _, times := range c.hears {
-		heard += times.within(span{c.Moves[0].Add(time.Second), c.Ended})
-	}
-	return heard < time.Second/2 && slices.ContainsFunc(w.faults, func(f fault) bool {
-		return f.parts(c.Node) && f.from.After(c.Dialed) && f.from.Before(c.joined.from.Add(w.budgets.Calm))
 	})
 }
 

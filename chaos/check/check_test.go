@@ -121,27 +121,6 @@ func TestHealthyRunKeepsAllPromises(t *testing.T) {
 	}
 }
 
-func TestAStayAtACutOffNodeIsFreeOnlyIfTheFailoverEndsIt(t *testing.T) {
-	for name, c := range map[string]struct {
-		cut, moved, hearsUntil float64
-		free                   bool
-	}{
-		"it is asked for its code again":     {2.5, 4.5, 4.5, true},
-		"it talks on":                        {2.5, 4.5, 100, false},
-		"its site has known about its room":  {4, 6, 6, false},
-		"it has talked long before it moves": {2.5, 30, 30, false},
-	} {
-		r := healthy()
-		r.Stays = r.Stays[:fay-1]
-		r.Faults = []history.Fault{{ID: 1, Kind: "part", On: []string{"b-2", "b-1"}, From: at(c.cut), To: at(40)}}
-		r.Calls[fay-1].Moves, r.Calls[fay-1].MovedTo = []time.Time{at(c.moved)}, []string{"b-1"}
-		deafen(&r, fay, eve, c.hearsUntil, 100)
-		if broken := newWorld(r, Budgets{}).records().Broken; (len(broken) == 0) != c.free {
-			t.Errorf("%s: %v", name, broken)
-		}
-	}
-}
-
 // Each fault injected into the healthy history fails one check, which names the problem and the callers.
 func TestPlantedFaultsAreFound(t *testing.T) {
 	for _, c := range []struct {
