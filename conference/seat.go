@@ -96,7 +96,7 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 		events = append(events, r.MixAt(now, s.id, s.mixer)...)
 		c.resumeTransfer(r, now, s.transfer)
 		events = append(events, r.CompleteTransfer(now)...)
-		events = append(events, c.dropWaitingPlace(r, now, s)...)
+		events = append(events, c.dropWaitingPlace(r, now)...)
 		c.callOther(s)
 		if s.Caller == nil {
 			if before != nil && s.follower != nil { // a return may cause no event, and that node has forgotten the roster

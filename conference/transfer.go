@@ -211,22 +211,26 @@ func (c *Conference) resumeTransfer(r *roster.Roster, now time.Time, a *Attempt)
 }
 
 // dropWaitingPlace removes a queue, a menu or a park slot from a bridge whose caller has got another party without a transfer. A
-// node that resumes from a stall may grant a caller who has failed over, and the new focus knows nothing of that. Only a place that has
-// rejoined earlier is removed, because the parties of an attended transfer may enter before its request arrives. The lock is held.
-func (c *Conference) dropWaitingPlace(r *roster.Roster, now time.Time, entered *Seat) []roster.Event {
+// node that resumes from a stall may grant a caller who has failed over, and the new focus knows nothing of that. The other party is
+// then a new call. A party of an attended transfer, which may enter before its request arrives, comes from another bridge instead.
+// The lock is held.
+func (c *Conference) dropWaitingPlace(r *roster.Roster, now time.Time) []roster.Event {
 	if !c.policy.TwoParty || r.Len() < 3 || r.Transferring() {
 		return nil
 	}
 	var place store.ParticipantID
-	others := 0
-	for _, m := range r.Members() {
-		if s := c.seats[m.ID]; s != nil && s != entered && s.before != nil && s.leg.Use == roster.UseWaiting {
+	others, replaced := 0, false
+	for _, m := range r.Members() { // in the order of their arrival
+		switch s := c.seats[m.ID]; {
+		case s == nil || m.Program:
+		case s.before != nil && s.leg.Use == roster.UseWaiting:
 			place = m.ID
-		} else if !m.Program {
+		default:
 			others++
+			replaced = replaced || place != "" && s.before == nil
 		}
 	}
-	if place == "" || others < 2 {
+	if !replaced || others < 2 {
 		return nil
 	}
 	return r.Leave(now, place, store.CauseLeft, By{Participant: place})

@@ -101,12 +101,13 @@ func TestALateCalleeJoinsOnlyWhereAPartyIsMissing(t *testing.T) {
 // The agent was granted the caller by a node that had lost both, so this focus has no transfer.
 func TestAnAgentReplacesTheQueueWithoutATransfer(t *testing.T) {
 	for name, c := range map[string]struct {
-		use                          roster.Use
-		rejoined, entersLast, leaves bool
+		use                                      roster.Use
+		rejoined, entersLast, partyMoves, leaves bool
 	}{
 		"a queue after a failover":                {use: roster.UseWaiting, rejoined: true, leaves: true},
 		"a phone after a failover":                {rejoined: true},
 		"a queue that is about to be transferred": {use: roster.UseWaiting},
+		"a transferred queue after a failover":    {use: roster.UseWaiting, rejoined: true, partyMoves: true},
 		"a queue that is a transfer's target":     {use: roster.UseWaiting, rejoined: true, entersLast: true},
 	} {
 		h := newHall(t, func(c *Config, room *Spec) { room.TwoParty, c.CallOut = true, func(CallOut) {} })
@@ -122,6 +123,9 @@ func TestAnAgentReplacesTheQueueWithoutATransfer(t *testing.T) {
 		place.leg.Use = c.use
 		if c.rejoined {
 			place.before = &roster.ParticipantState{Role: store.RoleSpeaker, Open: true}
+		}
+		if c.partyMoves {
+			party.before = &roster.ParticipantState{Role: store.RoleSpeaker, Open: true}
 		}
 		if err := third.seat.Enter(h.newPort(), nil); err != nil {
 			t.Fatal(err)
