@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/emiago/sipgo/sip"
+
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -194,22 +196,52 @@ func TestCallerHangsUpWhileJoining(t *testing.T) {
 // The focus answers RPC, but SIP to it is lost. The new caller joins a local conference instead of hearing silence.
 func TestNewcomerWhoseCallGetsLost(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, 100*money.Unit)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
+	for name, trying := range map[string]bool{"at once": false, "after a 100": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newPair(t, 100*money.Unit)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			p.silenceSIP(trying)
+			one, two := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "a", baresip.Options{})
+			p.must(one.Hears(ctx, tone.Caller(1), time.Second))
+			p.must(two.Hears(ctx, tone.Caller(0), time.Second))
+			p.must(one.Hangup(ctx))
+			p.must(two.Hangup(ctx))
+			p.eventually("one record that costs something of each", func() bool {
+				return len(slices.DeleteFunc(p.xdrs(), func(x store.XDR) bool { return x.Amount == 0 })) == 2
+			})
+			p.nothingLeft()
+		})
+	}
+}
+
+// silenceSIP routes SIP between nodes to a socket that responds with nothing or, with trying, with a 100 to each INVITE.
+func (p *pair) silenceSIP(trying bool) {
 	nobody, err := net.Listen("tcp", "127.0.0.1:0")
 	p.must(err)
-	defer nobody.Close()
 	p.silent = nobody.Addr().(*net.TCPAddr).AddrPort()
-	one, two := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "a", baresip.Options{})
-	p.must(one.Hears(ctx, tone.Caller(1), time.Second))
-	p.must(two.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(one.Hangup(ctx))
-	p.must(two.Hangup(ctx))
-	p.eventually("one record that costs something of each", func() bool {
-		return len(slices.DeleteFunc(p.xdrs(), func(x store.XDR) bool { return x.Amount == 0 })) == 2
+	p.run(func(ctx context.Context) error {
+		context.AfterFunc(ctx, func() { nobody.Close() })
+		conn, err := nobody.Accept()
+		if err != nil {
+			return nil
+		}
+		context.AfterFunc(ctx, func() { conn.Close() })
+		parser := sip.NewParser().NewSIPStream()
+		for b := make([]byte, 1<<16); trying; {
+			n, err := conn.Read(b)
+			if err != nil {
+				break
+			}
+			_ = parser.ParseSIPStream(b[:n], func(m sip.Message) {
+				if req, is := m.(*sip.Request); is && req.IsInvite() {
+					_, _ = conn.Write([]byte(sip.NewResponseFromRequest(req, 100, "Trying", nil).String()))
+				}
+			})
+		}
+		return nil
 	})
-	p.nothingLeft()
 }
 
 // The conference moves after the caller has got a seat, but before it has joined. It joins at the new focus, and is heard.

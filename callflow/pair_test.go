@@ -64,6 +64,7 @@ type pair struct {
 	stands     chan bool                        // if set, signals a state update, for which the INVITE's answer waits
 	held       func()                           // when set: before the call to the seat that was reserved
 	joined     func()                           // when set: after the focus has answered that call, and before the ingress learns of it
+	locating   func()                           // when set: before a conference is located
 	silent     netip.AddrPort                   // when set: where calls between nodes go, and nobody answers
 	parted     atomic.Bool                      // a and b are partitioned, except for RTP
 	homeless   atomic.Bool                      // no conference can be located
@@ -192,6 +193,9 @@ func (p *proofs) Verify(header, sipCallID string) (focus.InviteToken, error) {
 
 // Locate: the room runs at the focus.
 func (p *pair) Locate(_ context.Context, _ store.Room, over sites.Assignment) (sites.Assignment, error) {
+	if p.locating != nil {
+		p.locating()
+	}
 	if p.homeless.Load() {
 		return sites.Assignment{}, errors.New("no node of the home site responds")
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/store"
@@ -313,6 +314,31 @@ func TestTakenCallerIsAskedAgain(t *testing.T) {
 	if got := p.nodes["a"].engine.Node.Outcomes.Totals(); got.Unreached != 1 || len(p.xdrs()) != 1 {
 		t.Errorf("%+v, %d records", got, len(p.xdrs()))
 	}
+	p.nothingLeft()
+}
+
+// A node that is cut off from its site looks for the conference for seconds, in which another node takes the call over.
+func TestACutOffNodeSeatsNoCallerWhoHasFailedOver(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var locating, taken call.Latch
+	defer taken.Set()
+	p.locating = func() { locating.Set(); <-taken.Done() }
+	h := p.handset(0, 0)
+	h.call(ctx, 0, "a")
+	h.sendKeys(testCode + "#")
+	<-locating.Done()
+	p.unled.Store(true)
+	old := p.nodes["a"].engine.Node.Calls.Get(p.take(ctx, "c"))
+	p.eventually("its RTP has stopped at the old node", func() bool { quiet, _ := old.Leg.Quiet(); return quiet > time.Second })
+	taken.Set()
+	<-old.Done()
+	if n := p.seated.Load(); n != 0 {
+		t.Errorf("the old node has asked for %d seats", n)
+	}
+	h.hangUp(ctx)
 	p.nothingLeft()
 }
 

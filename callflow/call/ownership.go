@@ -97,6 +97,13 @@ func (f *Failover) isCutOff() bool {
 	return leaderless != nil && leaderless()
 }
 
+// MayHaveMoved reports whether the RTP of an answered call has stopped at a node that is cut off from its site. The call's next tick
+// probes the endpoint.
+func (f *Failover) MayHaveMoved() bool {
+	facts := f.facts()
+	return facts.MayHaveMoved() && facts.Endpoint.Confirmed
+}
+
 // perform carries out an effect. It returns the result of one that holds the call, and otherwise nil.
 func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	c := f.call

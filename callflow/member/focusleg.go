@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -83,7 +84,7 @@ func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.A
 	if !known {
 		return nil, fmt.Errorf("the SIP address of node %s is not known", node.Node)
 	}
-	ctx, cancel := context.WithTimeout(ctx, inviteTimeout)
+	ctx, cancel := inviteContext(ctx)
 	defer cancel()
 	sipCallID := rand.Text()
 	token, err := config.InviteTokens.Sign(focus.InviteToken{Participant: a.Participant, Call: c.Row.ID, From: c.Node.Place, To: node},
@@ -125,6 +126,14 @@ func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.A
 	}
 	established = true
 	return s, nil
+}
+
+// inviteContext ends with signaling.ErrTimeout, also at the deadline of its parent. With another cause, the INVITE would wait for 32 s
+// until a focus that has fallen silent after its 100 confirms the CANCEL.
+func inviteContext(parent context.Context) (context.Context, context.CancelFunc) {
+	deadline, _ := parent.Deadline()
+	deadline = call.Earliest(deadline, time.Now().Add(inviteTimeout))
+	return context.WithDeadlineCause(context.WithoutCancel(parent), deadline, signaling.ErrTimeout)
 }
 
 func (l *focusLeg) invite(ctx context.Context, request signaling.DialRequest, h signaling.DialogHandler) (err error) {

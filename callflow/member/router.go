@@ -100,6 +100,9 @@ func (r *router) attempt() {
 			around, err := r.bypass(step.Where)
 			step = r.journey.Found(c.Now(), around, err)
 		case journey.Enter:
+			if c.Failover.MayHaveMoved() && r.journey.AwaitsProbe(c.Now()) {
+				return
+			}
 			var err error
 			if reached, err = r.enter(step.Where); err == nil {
 				return

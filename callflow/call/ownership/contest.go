@@ -135,7 +135,7 @@ func (m *Machine) watchRivals(f Facts) []Effect {
 	}
 	switch {
 	case !m.Answered() || m.state == Yielding:
-	case f.Endpoint.Stopped() && f.Leaderless:
+	case f.MayHaveMoved():
 		return m.probe(f)
 	case m.state == Contested || !c.inAftermath(f) || f.Endpoint.ChoosesNode || m.inFlight != noFence:
 	case c.owes(f):

@@ -29,6 +29,9 @@ type Facts struct {
 	Predecessor Predecessor
 }
 
+// MayHaveMoved reports whether the other nodes of the site may have taken the call over unnoticed. Only a Probe can tell.
+func (f Facts) MayHaveMoved() bool { return f.Leaderless && f.Endpoint.Stopped() }
+
 // freshTime is how recent RTP must be to show that an endpoint talks to this node.
 const freshTime = 500 * time.Millisecond
 

@@ -17,6 +17,8 @@ const (
 	returnTime = 45 * time.Second
 	// pause is between two attempts.
 	pause = 200 * time.Millisecond
+	// probeTime is how long an endpoint has to tell whether it talks to another node.
+	probeTime = 500 * time.Millisecond
 	// partitionTime is how long a live node of this site must be silent to count as partitioned from this one. A dead node is known to be
 	// dead by then.
 	partitionTime = 500 * time.Millisecond
@@ -75,6 +77,7 @@ type Journey struct {
 	over    sites.Assignment // the last one found to have ended
 	where   sites.Assignment
 	around  bool // there is no way around the node that is asked
+	probed  bool // see AwaitsProbe
 }
 
 // Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
@@ -142,6 +145,16 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 		return Step{Kind: Ping, Where: j.where}
 	}
 	return j.Failed(now, Transient, errStillSilent)
+}
+
+// AwaitsProbe handles the Enter of a new caller who may have failed over while this node looked for its conference. It reports
+// whether to Wait instead. That happens once, because an endpoint that stays silent may still be here.
+func (j *Journey) AwaitsProbe(now time.Time) bool {
+	if j.returns || j.probed {
+		return false
+	}
+	j.probed, j.due = true, now.Add(probeTime)
+	return true
 }
 
 // Failed handles a failed attempt.

@@ -196,3 +196,18 @@ func TestInterruptionsAddUpOnlyWithoutAudio(t *testing.T) {
 		j.want(want, remote)
 	}
 }
+
+func TestANewCallerWaitsOnceForItsProbe(t *testing.T) {
+	if j := begin(t, true).located(here); j.journey.AwaitsProbe(j.now) {
+		t.Error("a caller who has lost its conference waits")
+	}
+	j := begin(t, false).located(here)
+	if !j.journey.AwaitsProbe(j.now) {
+		t.Fatal("a new caller does not wait")
+	}
+	j.later(probeTime/2).want(Wait, store.Place{})
+	j.later(probeTime/2).located(here).want(Enter, here)
+	if j.journey.AwaitsProbe(j.now) {
+		t.Error("it waits again")
+	}
+}
