@@ -2,7 +2,7 @@
 // mix. It is pure: octets of G.711 µ-law go in, callers come out.
 //
 // A signature is two steady tones. All tones lie on one grid of 15.625 Hz, so every mix of them repeats itself every 64
-// ms ([Period]). A window of 128 ms tells each tone exactly from its neighbours, whatever their phases are. 175 tones
+// ms ([Period]). A window of 128 ms tells each tone exactly from its neighbours, whatever their phases are. 171 tones
 // make 13,000 pairs. Two callers who are in calls at the same time never have the same pair. Those of one room share no
 // tone as long as there are enough.
 //
@@ -14,6 +14,6 @@
 //
 // A signature survives a conference's audio processing. Gain control and the limiter change all tones of a speaker, or
 // of the mix, alike. A lost packet is concealed by the previous period, which is identical. The tones avoid the low
-// DTMF frequencies (ITU-T Q.23), so none is detected as a digit. Each pair nearly repeats itself within 16 ms, so it
-// passes voice activity detection.
+// DTMF frequencies (ITU-T Q.23), so none is detected as a digit, and the conference's own tones. Each pair nearly
+// repeats itself within 16 ms, so it passes voice activity detection.
 package signature

@@ -205,6 +205,38 @@ func TestHalfAMemberIsNoStranger(t *testing.T) {
 	}
 }
 
+// The notes are those of a conference's chimes, beep and ringback. Those that pass for a steady tone must be nobody's.
+func TestAConferencesOwnTonesAreNoCallers(t *testing.T) {
+	book, rooms := members(300, 8)
+	analyzer, steady := NewAnalyzer(), 0
+	for _, frequency := range []float64{425, 523.25, 1000, 1046.5} {
+		var ear Ear
+		var chord Spectrum
+		var strangers Strangers
+		var certain Set
+		for n := range 24 {
+			frame := make([]byte, packet)
+			for i := range frame {
+				frame[i] = pcap.PCMU.Encode(int16(4600 * math.Sin(2*math.Pi*frequency*float64(n*packet+i)/Rate)))
+			}
+			if ear.Take(uint32(n*packet), frame); n%4 == 3 && ear.Full() {
+				analyzer.Hear(&ear, &chord)
+				certain = certain.With(strangers.Watch(&chord, chord.Tones()))
+			}
+		}
+		steady += certain.Len()
+		for r, home := range rooms {
+			got := book.Identify(certain, certain.With(book.tones(home...)), string(rune('A'+r)))
+			if slices.ContainsFunc(got, func(caller int) bool { return caller != 0 }) {
+				t.Fatalf("%v Hz is taken for %v", frequency, got)
+			}
+		}
+	}
+	if steady == 0 {
+		t.Error("no note passes for a steady tone")
+	}
+}
+
 func BenchmarkHear(b *testing.B) {
 	analyzer, chord := NewAnalyzer(), &Spectrum{}
 	var ear Ear

@@ -10,13 +10,14 @@ const (
 	step   = float64(Rate) / Period // Hz from one tone of the grid to the next
 
 	lowest, highest = 20, 216 // grid indexes: the voice band, 312 to 3,375 Hz
-	// The low DTMF frequencies, 697 to 941 Hz, and their neighbours are excluded.
-	keysFrom, keysTo = 42, 63
+	// The low DTMF frequencies, 697 to 941 Hz, and their neighbours are excluded. So are a conference's beep and the high note of its
+	// chimes, 1,000 and 1,046.5 Hz: they lie on the grid, and would make an outsider's signature together with a member's tone.
+	reservedFrom, reservedTo = 42, 67
 )
 
 // usable reports whether signatures use a tone of the grid.
 func usable(tone int) bool {
-	return tone >= lowest && tone <= highest && (tone < keysFrom || tone > keysTo)
+	return tone >= lowest && tone <= highest && (tone < reservedFrom || tone > reservedTo)
 }
 
 // Set is a set of tones, by grid index.
