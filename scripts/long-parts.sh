@@ -39,6 +39,9 @@ callflow    ^callflow$                .
 packages    .                         .
 '
 
+# The reports of chaos runs, and the logs of failed tests.
+reports=${TMPDIR:-/tmp}/conclave-long-run
+
 # A part runs its function prepare_PART, the tests of its rules, and its function step_PART. It need not have the functions.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
 long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults)
@@ -111,7 +114,7 @@ step_exploration() {
 step_chaos() {
 	say "random users and random faults"
 	"${hastily[@]}" go build -o "$work/conclave" ./cmd/conclave
-	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "$chaos_reports"
+	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "$reports"
 }
 
 step_faults() {
@@ -136,8 +139,10 @@ select_tests() { # PART
 		END { for (patterns in packages) print patterns packages[patterns] }'
 }
 
-# Long tests run only with -run (testenv.Long).
-run_raced() { CGO_ENABLED=1 run "${race[@]}" -count=1 -timeout 20m "$@"; }
+# Long tests run only with -run (testenv.Long). A failure may not come again, so the nodes' logs are kept.
+run_long() { mkdir -p "$reports" && run -count=1 -timeout 20m -artifacts -outputdir "$reports" "$@"; }
+
+run_raced() { CGO_ENABLED=1 run_long "${race[@]}" "$@"; }
 
 # A test that had to compile the program from scratch would miss its deadline.
 compile_ahead() { # PACKAGE...
@@ -153,7 +158,7 @@ run_tests_of() { # PART
 		# The lab's network and callers run in the test's process. With the detector they fall behind, which cuts the sites off.
 		if [ "${words[*]:2}" = "$module/e2e/sites" ]; then
 			build_program
-			run -count=1 -timeout 20m -run "${words[0]}" -skip "${words[1]}" "${words[2]}" </dev/null
+			run_long -run "${words[0]}" -skip "${words[1]}" "${words[2]}" </dev/null
 			continue
 		fi
 		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cli|server|testenv|chaos)(/|\$)" >/dev/null; then

@@ -2,7 +2,6 @@
 # The parts scenarios-N of scripts/test --long, which sources this file. Together they run all built-in chaos scenarios.
 
 scenario_parts=6
-chaos_reports=${TMPDIR:-/tmp}/conclave-chaos
 # The exit status of a run whose timing was violated only while the machine was saturated.
 inconclusive=3
 
@@ -43,7 +42,7 @@ cpu_is_spare() {
 
 run_scenario() { # NAME
 	local status=0 start=$SECONDS result
-	"$work/conclave-faults" chaos run "$1" --report "$chaos_reports" >"$work/$1.log" 2>&1 </dev/null || status=$?
+	"$work/conclave-faults" chaos run "$1" --report "$reports" >"$work/$1.log" 2>&1 </dev/null || status=$?
 	echo "$status" >"$work/$1.status"
 	case $status in
 	0) result=passed ;;
