@@ -144,7 +144,8 @@ func siteOutages(others ...string) []outage {
 		keepsCalls("flapping", func(t *trial) {
 			for _, d := range []time.Duration{3 * time.Second, 5 * time.Second, 8 * time.Second} {
 				t.cutOff(d, true, all...)
-				t.pass(2 * time.Second)
+				t.pass(time.Second)
+				t.awaitRest() // a site that vanishes again before its new copies have arrived cannot be told from one that has failed
 			}
 		}),
 	}
