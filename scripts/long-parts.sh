@@ -140,7 +140,13 @@ select_tests() { # PART
 }
 
 # Long tests run only with -run (testenv.Long). A failure may not come again, so the nodes' logs are kept.
-run_long() { mkdir -p "$reports" && run -count=1 -timeout 20m -artifacts -outputdir "$reports" "$@"; }
+run_long() {
+	local logs
+	mkdir -p "$reports"
+	logs=$(mktemp -d "$reports/tests.XXXXXX")
+	run -count=1 -timeout 20m -artifacts -outputdir "$logs" "$@"
+	[ -e "$work/stage-failed" ] || rm -r "$logs"
+}
 
 run_raced() { CGO_ENABLED=1 run_long "${race[@]}" "$@"; }
 
