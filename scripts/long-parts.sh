@@ -17,9 +17,13 @@ browsers    ^e2e$                     ^Test(ChatFiles|Domain|Film|MeetingBy|Soft
 meetings    ^e2e(/sites)?$            ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
 breakout    ^e2e(/sites)?$            ^Test(Breakout|Interpreter)
 timing      ^e2e$                     MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
-calls-1     ^e2e$                     ^Test[A-D]
-calls-2     ^e2e$                     ^Test[E-O]
-calls-3     ^e2e$                     .
+calls-1     ^e2e$                     ^Test[ABD]
+calls-2     ^e2e$                     ^TestC
+calls-3     ^e2e$                     ^Test[E-J]
+calls-4     ^e2e$                     ^Test[K-N]
+calls-5     ^e2e$                     ^Test[O-Q]
+calls-6     ^e2e$                     ^Test[RS]
+calls-7     ^e2e$                     .
 survival-1  ^e2e/sites$               ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
 survival-2  ^e2e/sites$               ^TestSurvival(At|On)
 survival-3  ^e2e/sites$               ^TestSurvival
@@ -29,7 +33,7 @@ database    ^e2e/sites$               Database|TimeToTheRoom
 partitions  ^e2e/sites$               Cut|Bridged
 sites       ^e2e/sites$               .
 doors       ^e2e/tenants$             EachDoor|ActorTravels
-calls-3     ^e2e/tenants$             .
+tenants     ^e2e/tenants$             .
 kubernetes  ^e2e/kubernetes$          .
 lab         ^e2e/                     .
 lab         ^testenv/lab$             .
@@ -148,7 +152,8 @@ run_long() {
 	[ -e "$work/stage-failed" ] || rm -r "$logs"
 }
 
-run_raced() { CGO_ENABLED=1 run_long "${race[@]}" "$@"; }
+# By default, each program with the detector sleeps for a second before it exits.
+run_raced() { CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" run_long "${race[@]}" "$@"; }
 
 # A test that had to compile the program from scratch would miss its deadline.
 compile_ahead() { # PACKAGE...

@@ -51,7 +51,7 @@ func (n *Node) Command(ctx context.Context, args ...string) (string, error) {
 
 // CommandWith is Command with standard input.
 func (n *Node) CommandWith(ctx context.Context, input string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, n.path, args...)
+	cmd := exec.CommandContext(ctx, n.cli, args...)
 	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API(), "CONCLAVE_API_CA="+n.cert, "CONCLAVE_TOKEN="+n.options.Token)
 	var out, errs bytes.Buffer
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errs

@@ -46,6 +46,7 @@ type Node struct {
 	t       testing.TB
 	options Options
 	path    string
+	cli     string // the program for Command. With the race detector, each command would take three times as long
 	sip     int
 	http    int
 	rtp     int
@@ -63,8 +64,10 @@ func Start(t testing.TB, o Options) *Node {
 	if err != nil {
 		t.Fatal(err)
 	}
+	cli := built(t, variant{o.Package, false, o.Faulty})
 	ports := loopback.Ports(t, 4)
-	n := &Node{t: t, options: o, path: cmp.Or(o.Path, path), sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
+	n := &Node{t: t, options: o, path: cmp.Or(o.Path, path), cli: cmp.Or(o.Path, cli),
+		sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
 		client: &http.Client{Transport: &http.Transport{DialContext: o.In.DialContext, DisableKeepAlives: true}, Timeout: 5 * time.Second}}
 	if o.HTTPS {
 		n.cert = filepath.Join(t.TempDir(), "api.crt")
@@ -197,7 +200,7 @@ func (n *Node) Upgrade(ctx context.Context, path string) error {
 	if err := n.Stop(ctx); err != nil {
 		return err
 	}
-	n.path = path
+	n.path, n.cli = path, path
 	return n.Restart(ctx)
 }
 
