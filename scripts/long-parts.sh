@@ -62,7 +62,7 @@ step_billing() {
 
 step_node() {
 	say "several nodes with the race detector"
-	CONCLAVE_RACE_NODES=1 run_raced -run 'TestOneRoomForAllSites|TestIngressIsKilled' ./e2e
+	CONCLAVE_RACE_NODES=1 run_with_raced_nodes -run 'TestOneRoomForAllSites|TestIngressIsKilled' ./e2e
 }
 
 step_packages() {
@@ -148,12 +148,19 @@ run_long() {
 	local logs
 	mkdir -p "$reports"
 	logs=$(mktemp -d "$reports/tests.XXXXXX")
-	run -count=1 -timeout 20m -artifacts -outputdir "$logs" "$@"
+	# By default, a program with the race detector sleeps for a second before it exits.
+	GORACE="atexit_sleep_ms=0 ${GORACE:-}" run -count=1 -timeout 20m -artifacts -outputdir "$logs" "$@"
 	[ -e "$work/stage-failed" ] || rm -r "$logs"
 }
 
-# By default, each program with the detector sleeps for a second before it exits.
-run_raced() { CGO_ENABLED=1 GORACE="atexit_sleep_ms=0 ${GORACE:-}" run_long "${race[@]}" "$@"; }
+run_raced() { CGO_ENABLED=1 run_long "${race[@]}" "$@"; }
+
+# End-to-end tests need the detector only in the nodes. In the test's own process it would starve the phones.
+run_with_raced_nodes() {
+	build_program
+	CGO_ENABLED=1 "${hastily[@]}" go list "${race[@]}" -export ./cmd/conclave >/dev/null
+	CONCLAVE_TEST_RACE=1 run_long -p 1 "$@"
+}
 
 # A test that had to compile the program from scratch would miss its deadline.
 compile_ahead() { # PACKAGE...
@@ -170,6 +177,10 @@ run_tests_of() { # PART
 		if [ "${words[*]:2}" = "$module/e2e/sites" ]; then
 			build_program
 			run_long -run "${words[0]}" -skip "${words[1]}" "${words[2]}" </dev/null
+			continue
+		fi
+		if ! printf '%s\n' "${words[@]:2}" | grep -vE "^$module/e2e(/|\$)" >/dev/null; then
+			run_with_raced_nodes -run "${words[0]}" -skip "${words[1]}" "${words[@]:2}" </dev/null
 			continue
 		fi
 		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cli|server|testenv|chaos)(/|\$)" >/dev/null; then

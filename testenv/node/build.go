@@ -43,7 +43,11 @@ func (v variant) build() (string, error) {
 	return once.(func() (string, error))()
 }
 
-// RaceSeveral reports whether multi-node tests use the race detector, as single nodes do under go test -race. That needs
+// Race says that single nodes have the race detector: under go test -race, or with CONCLAVE_TEST_RACE=1. The variable leaves the test
+// itself without it, whose analysis of audio would otherwise take most of the time.
+var Race = raceBuild || os.Getenv("CONCLAVE_TEST_RACE") != ""
+
+// RaceSeveral reports whether multi-node tests use the race detector, as single nodes do with Race. That needs
 // CONCLAVE_RACE_NODES=1, because it multiplies CPU use and starves the phones.
 func RaceSeveral() bool { return Race && os.Getenv("CONCLAVE_RACE_NODES") != "" }
 
@@ -88,7 +92,7 @@ func (v variant) goRun(root string) (string, error) {
 		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
 			args = append(args, "-gcflags="+pkg+"=-race=false") // see scripts/test for the reason
 		}
-	case Race:
+	case raceBuild:
 		env = append(env, "CGO_ENABLED=0") // it shares no package with this test, so it is built as a release is
 	}
 	if v.faults {

@@ -2,5 +2,5 @@
 
 package node
 
-// Race says that this test, and so the node, is built with the race detector.
-const Race = true
+// raceBuild says that this test is built with the race detector.
+const raceBuild = true
