@@ -14,6 +14,6 @@
 //
 // A signature survives a conference's audio processing. Gain control and the limiter change all tones of a speaker, or
 // of the mix, alike. A lost packet is concealed by the previous period, which is identical. The tones avoid the low
-// DTMF frequencies (ITU-T Q.23), so none is detected as a digit, and the conference's own tones. Each pair nearly
-// repeats itself within 16 ms, so it passes voice activity detection.
+// DTMF frequencies (ITU-T Q.23), so none is detected as a digit. They also avoid the conference's chimes and beep. Each
+// pair nearly repeats itself within 16 ms, so it passes voice activity detection.
 package signature
