@@ -64,7 +64,10 @@ func Start(t testing.TB, o Options) *Node {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cli := built(t, variant{o.Package, false, o.Faulty})
+	cli := path
+	if !raceBuild { // otherwise it would need a build of its own
+		cli = built(t, variant{o.Package, false, o.Faulty})
+	}
 	ports := loopback.Ports(t, 4)
 	n := &Node{t: t, options: o, path: cmp.Or(o.Path, path), cli: cmp.Or(o.Path, cli),
 		sip: ports, http: ports + 2, rtp: loopback.Ports(t, o.RTPPorts),
