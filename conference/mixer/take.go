@@ -31,7 +31,7 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 		return
 	}
 	frame := p.in[:n]
-	if d, found := p.tones.process(frame, line); found {
+	if d, found := p.tones.process(frame, line, status); found {
 		p.media.FoundTone(d)
 		p.takeDigits()
 	}

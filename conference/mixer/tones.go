@@ -2,6 +2,7 @@ package mixer
 
 import (
 	"github.com/conclave-voice/conclave/media/dtmf"
+	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/session"
 )
 
@@ -16,7 +17,7 @@ type toneFilter struct {
 func (t *toneFilter) bypass() { t.filter, t.rate = nil, 0 }
 
 // process blanks tones in the frame if the caller has some. It returns a completed digit if the session needs the search.
-func (t *toneFilter) process(frame []int16, line session.TickInfo) (dtmf.Digit, bool) {
+func (t *toneFilter) process(frame []int16, line session.TickInfo, status playout.Status) (dtmf.Digit, bool) {
 	if line.Relayed || !line.HasTones && !line.NeedsSearch {
 		t.bypass()
 		return 0, false
@@ -28,6 +29,10 @@ func (t *toneFilter) process(frame []int16, line session.TickInfo) (dtmf.Digit, 
 		// Blanking begins with the next frame. A shorter piece of the tone would escape the filters of taps and wires.
 		var searched [maxFrame]int16
 		return t.filter.Process(searched[:copy(searched[:], frame)])
+	}
+	if status == playout.Concealed {
+		digit, found := t.filter.ProcessConcealed(frame)
+		return digit, found && line.NeedsSearch
 	}
 	digit, found := t.filter.Process(frame)
 	return digit, found && line.NeedsSearch

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/media/resample"
+	"github.com/conclave-voice/conclave/media/vector"
 )
 
 // blocksPerFrame is how many blocks of the detector a frame has.
@@ -12,9 +13,10 @@ const blocksPerFrame = 2
 // Filter removes DTMF tones from audio. It delays each frame by one, so that a tone, which is detected within 40 ms, can be blanked
 // entirely. That costs 20 ms of delay, and up to 10 ms of speech on either side of the tone.
 //
-// Audio that merely resembles a digit for 20 ms is blanked too.
+// Audio that merely resembles a digit for 20 ms is blanked too, and so is what a jitter buffer makes of a tone with gaps.
 type Filter struct {
 	detector *Detector
+	remnants remnants
 	down     *resample.Resampler
 	narrow   [2 * blockSize]int16
 
@@ -37,18 +39,28 @@ func NewFilter(rate int) (*Filter, error) {
 
 // Process replaces a frame with the previous one, whose tones are blanked; the first output is silence. ok reports whether a digit was
 // recognized. A frame that is not 20 ms long is left alone.
-func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) {
+func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) { return f.process(pcm, false) }
+
+// ProcessConcealed is Process for a frame that a jitter buffer has made up, in whole or in part.
+func (f *Filter) ProcessConcealed(pcm []int16) (digit Digit, ok bool) { return f.process(pcm, true) }
+
+func (f *Filter) process(pcm []int16, concealed bool) (digit Digit, ok bool) {
 	if len(pcm) != f.frame {
 		return 0, false
 	}
 	f.down.Process(f.narrow[:], pcm)
 	var blank [blocksPerFrame]bool
 	for i := range blocksPerFrame {
-		block := f.narrow[i*blockSize : (i+1)*blockSize]
-		if d, found := f.detector.Process(block); found {
+		var b block
+		vector.Widen(b[:], f.narrow[i*blockSize:(i+1)*blockSize])
+		// One block of a tone is common in speech. It counts only before concealment, which would repeat it.
+		if d := f.detector; d.run >= suspectBlocks || d.run > 0 && concealed {
+			f.remnants.expect(d.last)
+		}
+		if d := f.detector.step(&b); d != 0 {
 			digit, ok = d, true
 		}
-		if blank[i] = f.detector.Suspect(); blank[i] {
+		if blank[i] = f.remnants.has(&b) || f.detector.Suspect(); blank[i] {
 			f.blankBefore(&blank, i)
 		}
 	}
