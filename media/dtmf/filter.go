@@ -17,6 +17,7 @@ const blocksPerFrame = 2
 type Filter struct {
 	detector *Detector
 	remnants remnants
+	onset    onset
 	down     *resample.Resampler
 	narrow   [2 * blockSize]int16
 
@@ -60,7 +61,8 @@ func (f *Filter) process(pcm []int16, concealed bool) (digit Digit, ok bool) {
 		if d := f.detector.step(&b); d != 0 {
 			digit, ok = d, true
 		}
-		if blank[i] = f.remnants.has(&b) || f.detector.Suspect(); blank[i] {
+		repeated := f.onset.isRepeatedIn(&b, concealed)
+		if blank[i] = f.remnants.has(&b) || repeated || f.detector.Suspect(); blank[i] {
 			f.blankBefore(&blank, i)
 		}
 	}

@@ -1,6 +1,7 @@
 package dtmf
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -45,8 +46,7 @@ func (g gap) arrival(packet int) int {
 	return g.from + g.packets
 }
 
-// A piece of a tone that a gap cuts off is recognized only if it fills a block. So that much may be heard, and the tones begin early enough
-// in their first packet.
+// The end of a tone that a gap cuts off is recognized only if it fills a block, so that much may be heard.
 func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
 	const first, blockMicroseconds = 10, 10_000
 	var gaps []gap
@@ -57,7 +57,7 @@ func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
 	}
 	for _, digit := range digitsByCode {
 		tone, _ := Generate(Digit(digit), sampleRate, 100*time.Millisecond, -10)
-		for _, offset := range []int{0, 4, 9} {
+		for _, offset := range []int{0, 4, 9, 13, 15, 17} {
 			pcm := make([]int16, 600*ms)
 			copy(pcm[(20*first+offset)*ms:], tone)
 			for _, g := range gaps {
@@ -65,6 +65,19 @@ func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
 					t.Errorf("key %c at %d ms with %+v: leaked %.0f µs of tone", digit, offset, g, leak)
 				}
 			}
+		}
+	}
+}
+
+func TestTheConcealmentOfOtherSoundsIsHeard(t *testing.T) {
+	pcm := make([]int16, 600*ms)
+	for i := 100 * ms; i < len(pcm); i++ {
+		pcm[i] = int16(6000 * math.Sin(2*math.Pi*200*float64(i)/sampleRate))
+	}
+	heard := playedOut(filterFor(t, sampleRate), pcm, gap{from: 10, packets: 1, lost: true}.arrival)
+	for at := 200 * ms; at < len(heard); at += blockSize {
+		if energy(heard[at:][:blockSize]) < energy(pcm[at:][:blockSize])/4 {
+			t.Errorf("the block at %d ms is blanked", at/ms)
 		}
 	}
 }
