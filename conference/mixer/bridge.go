@@ -133,7 +133,7 @@ func (p *Port) takeRelayed(ports []*Port, now time.Duration, by *session.Traffic
 		}
 	}
 	if p.party.relayed {
-		p.rate, p.input.may = 50*n, p.mode.Speaks
+		p.rate, p.input.may, p.input.concealed = 50*n, p.mode.Speaks, status == playout.Concealed
 		p.input.listen(pcm[:n], p.rate, status, false)
 	}
 }
@@ -142,7 +142,7 @@ func (p *Port) takeRelayed(ports []*Port, now time.Duration, by *session.Traffic
 func (p *Port) takeForwarded(scratch *session.Scratch) {
 	p.in = scratch.Narrow(maxFrame)
 	n, status := p.party.packets.Load().Read(p.in)
-	p.rate, p.input.may = 50*n, p.mode.Speaks && n > 0
+	p.rate, p.input.may, p.input.concealed = 50*n, p.mode.Speaks && n > 0, status == playout.Concealed
 	p.input.listen(p.in[:n], p.rate, status, false)
 }
 

@@ -256,6 +256,7 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.lowDelay = false
 	m.eachLocked(func(p *Port) {
 		m.lowDelay = m.lowDelay || p.remote == nil && p.party.route == nil
+		p.input.concealed = false
 		switch {
 		case p.remote != nil && forwarded:
 			p.takeForwarded(m.scratch)

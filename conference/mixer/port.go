@@ -90,20 +90,21 @@ type Port struct {
 
 // input is the processing state of a port's incoming audio.
 type input struct {
-	may      bool // in is of this tick, and may be heard
-	ended    bool // a remote port has no more audio
-	activity voice.Activity
-	detector *voice.Detector
-	rate     int        // of detector
-	auto     voice.Gain // brings it to the loudness of others
-	aim      int        // the target gain
-	gain     int        // current gain; 0: not in the mix
-	up       converter  // from its rate to the mix's
-	own      []int32    // as it went into the mix
-	peak     int        // no sample of own has a higher magnitude
-	mixed    bool       // own is of this tick, and in the mix that the port hears
-	whisper  whisper
-	toneless *tonelessVoice // nil until a tap or a wire gets the voice
+	may       bool // in is of this tick, and may be heard
+	ended     bool // a remote port has no more audio
+	concealed bool // in is of this tick, and holds the jitter buffer's concealment
+	activity  voice.Activity
+	detector  *voice.Detector
+	rate      int        // of detector
+	auto      voice.Gain // brings it to the loudness of others
+	aim       int        // the target gain
+	gain      int        // current gain; 0: not in the mix
+	up        converter  // from its rate to the mix's
+	own       []int32    // as it went into the mix
+	peak      int        // no sample of own has a higher magnitude
+	mixed     bool       // own is of this tick, and in the mix that the port hears
+	whisper   whisper
+	toneless  *tonelessVoice // nil until a tap or a wire gets the voice
 }
 
 // output is the state of a port's outgoing audio, where it differs from the shared mix.

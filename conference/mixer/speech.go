@@ -48,7 +48,7 @@ func (p *Port) tapSpeech(m *Mixer) {
 		t.into = p.mode.Into
 		if open && p.rate > 0 && !moved {
 			t.toneless.resume(m.tick)
-			t.Speech(t.resample.at(SpeechRate, t.toneless.next(p.in[:p.rate/50]), m.tick, m.scratch))
+			t.Speech(t.resample.at(SpeechRate, t.toneless.next(p.in[:p.rate/50], p.input.concealed), m.tick, m.scratch))
 		} else {
 			t.Speech(nil)
 		}

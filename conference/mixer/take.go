@@ -35,6 +35,7 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 		p.media.FoundTone(d)
 		p.takeDigits()
 	}
+	p.input.concealed = status == playout.Concealed && !line.HasTones // a filtered frame is the previous one
 	if p.wire != nil {
 		p.wire.said = frame
 	}

@@ -14,13 +14,18 @@ type tonelessStream struct {
 }
 
 // next takes a frame, and returns the previous one.
-func (s *tonelessStream) next(pcm []int16) []int16 {
+func (s *tonelessStream) next(pcm []int16, concealed bool) []int16 {
 	if len(s.frame) != len(pcm) {
 		s.filter, _ = dtmf.NewFilter(50 * len(pcm))
 		s.frame = make([]int16, len(pcm))
 	}
-	if s.filter != nil {
-		copy(s.frame, pcm)
+	if s.filter == nil {
+		return s.frame
+	}
+	copy(s.frame, pcm)
+	if concealed {
+		s.filter.ProcessConcealed(s.frame)
+	} else {
 		s.filter.Process(s.frame)
 	}
 	return s.frame
@@ -29,7 +34,7 @@ func (s *tonelessStream) next(pcm []int16) []int16 {
 // nextMix is next for several voices, in which one's speech would hide another's tone from the filter. So it is silent while one of
 // them has a tone, and for one more frame, in which that voice may have faded out.
 func (s *tonelessStream) nextMix(pcm []int16, hasTone bool) []int16 {
-	out := s.next(pcm)
+	out := s.next(pcm, false)
 	if hasTone || s.hadTone {
 		clear(out)
 	}
@@ -41,7 +46,7 @@ func (s *tonelessStream) nextMix(pcm []int16, hasTone bool) []int16 {
 func (s *tonelessStream) resume(tick uint64) {
 	if s.last+1 != tick {
 		clear(s.frame)
-		s.next(s.frame)
+		s.next(s.frame, false)
 	}
 	s.last = tick
 }
@@ -60,7 +65,7 @@ func tonelessVoiceOf(m *Mixer, p *Port) *tonelessVoice {
 	v := p.input.toneless
 	if v.last != m.tick {
 		v.resume(m.tick)
-		v.next(saturated(m.scratch.Narrow(len(p.input.own)), p.input.own))
+		v.next(saturated(m.scratch.Narrow(len(p.input.own)), p.input.own), p.input.concealed)
 	}
 	return v
 }

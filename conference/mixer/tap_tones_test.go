@@ -127,3 +127,43 @@ func TestOnlyTapsAndWiresCostAFilter(t *testing.T) {
 		t.Error("a voice is filtered")
 	}
 }
+
+// The sender has used events, so only the filters of taps and wires see its tones. It loses a packet just after each tone has begun.
+func TestTheConcealmentOfATonesStartReachesNoTap(t *testing.T) {
+	l := newRoomLab(t, Config{}, "PCMU", twoWay)
+	l.a.loud, l.b.loud = 0, 0
+	l.run(10)
+	l.press(1, 3)
+	l.run(60)
+	tap, own := &restTap{port: l.b.port}, outputs{}
+	l.nodes[0].mixer.SetTap(tap)
+	l.a.port.SetWire(own)
+	l.a.port.AddSpeechTap(own)
+	l.run(10)
+	l.b.heard = nil
+	for _, key := range "159#" {
+		tone, _ := dtmf.Generate(dtmf.Digit(key), 8000, 100*time.Millisecond, -10)
+		pcm := slices.Concat(make([]int16, 120), tone, make([]int16, 2280))
+		for i := range len(pcm) / 160 {
+			if i == 1 {
+				l.a.seq++
+				l.tick()
+				continue
+			}
+			l.send(func(p *rtp.Packet) {
+				p.Payload = make([]byte, 160)
+				_, _ = g711.MuLaw().Encode(p.Payload, pcm[160*i:][:160]) // the lengths are equal
+			})
+		}
+	}
+	if heard := slices.Max(l.b.heard); heard < 5000 {
+		t.Fatalf("the tones are heard at %d, so they have not come to the filters", heard)
+	}
+	for name, peak := range map[string]int16{
+		"the recording": tap.rest, "the caller's stream": slices.Max(own["said"]), "the recognizer": slices.Max(own["speech"]),
+	} {
+		if peak > 100 {
+			t.Errorf("%s has tones at %d", name, peak)
+		}
+	}
+}

@@ -101,7 +101,7 @@ func (w *wiring) push(m *Mixer, p *Port, heard []int16) {
 	}
 	said := m.silence(w.out)
 	if w.said != nil {
-		said, w.said = w.up.at(w.out, w.toneless.said.next(w.said), m.tick, m.scratch), nil
+		said, w.said = w.up.at(w.out, w.toneless.said.next(w.said, p.input.concealed), m.tick, m.scratch), nil
 	}
 	from := m.shared(p)
 	heard = w.toneless.heard.nextMix(heard, from != &m.quiet && from != &m.tune && hasTone(m, p.output.from, p))
