@@ -116,7 +116,7 @@ func (p hairpins) refusal(number string) int {
 // Audio, DTMF, hold and the hangup pass a hairpin, and both of its calls are charged.
 func TestHairpinIntoARoom(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(testing.TB, money.Amount) *pair{"mixed": newPair, "relayed": newOldPair} {
+	for name, start := range map[string]func(testing.TB, money.Amount, ...nodeSetting) *pair{"mixed": newPair, "relayed": newOldPair} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := newHairpins(start(t, 100*money.Unit))
@@ -326,8 +326,7 @@ func TestHairpinWithoutItsOutboundCall(t *testing.T) {
 	for name, failsOver := range map[string]bool{"it stays": false, "it fails over": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newHairpins(newPair(t, 100*money.Unit))
-			p.nodes["c"].engine.Node.Replication.Timeout = time.Second
+			p := newHairpins(newPair(t, 100*money.Unit, nodeSetting{"c", func(c *Config) { c.Cluster.Replication.Timeout = time.Second }}))
 			forwarded, direct := p.meet()
 			out, in := p.ends()
 			keeper{keeping: p.site, node: out.Node.Node}.Release(out.ID)

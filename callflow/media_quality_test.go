@@ -11,7 +11,7 @@ import (
 // Of a caller whose conference is at another node, both directions are known while it talks, and in the record: also if it is
 // relayed there.
 func TestQualityOfForwardedCall(t *testing.T) {
-	for name, start := range map[string]func(testing.TB, money.Amount) *pair{"": newPair, mediastats.Relayed: newOldPair} {
+	for name, start := range map[string]func(testing.TB, money.Amount, ...nodeSetting) *pair{"": newPair, mediastats.Relayed: newOldPair} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			k := newTalk(start(t, 100*money.Unit), nil, 0)

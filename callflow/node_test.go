@@ -84,7 +84,7 @@ func (p *pair) logger(name string) hclog.Logger {
 }
 
 // start runs a node until the test ends.
-func (p *pair) start(name string, prompts *prompt.Library) {
+func (p *pair) start(name string, prompts *prompt.Library, settings []nodeSetting) {
 	clock, logger := clockwork.NewRealClock(), p.logger(name)
 	place := store.Place{Site: "here", Node: name}
 	first := uint16(loopback.Ports(p, testPorts))
@@ -133,7 +133,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	stream := events.New(events.Config{Site: place.Site, Clock: clock, Logger: logger})
 	p.run(stream.Run)
 	waiting := intake.NewQueue(p.busy.Load, hclog.NewNullLogger()) // it does not run, so calls wait for ever
-	n.engine = New(Config{
+	config := Config{
 		Place: place, Incarnation: 1, Clock: clock, Logger: logger, MediaTimeout: mediaTimeout,
 		Catalogue: n.catalogue, Billing: bill, Locator: p, Host: n.host, Prompts: prompts,
 		Trunks: others, Carriers: trunk.NewCarrierHealth(n.routes, nil, func() (int, int) { return 0, 1 }, clock, logger),
@@ -163,7 +163,13 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 			},
 			Heartbeat: func(store.Place, int64) time.Time { return time.Time{} }, Timeout: 5 * time.Second,
 		}},
-	})
+	}
+	for _, s := range settings {
+		if s.node == name {
+			s.apply(&config)
+		}
+	}
+	n.engine = New(config)
 	n.register(p.store)
 	p.must(n.registerUserSettings(p.store))
 	addr := loopback.Address(loopback.Ports(p, 2))

@@ -149,10 +149,11 @@ type ownedCall struct {
 }
 
 func newOwnedCall(t *testing.T) *ownedCall {
-	p := newPair(t, 100*money.Unit)
-	o := &ownedCall{handset: p.handset(0, 0), standby: &scriptedStandby{}}
-	a, b := p.nodes["a"].engine.Node, p.nodes["b"].engine.Node
-	a.MediaTimeout, b.MediaTimeout, a.Replication.Standby, b.Replication.Adopter = time.Hour, time.Hour, o.standby, o.standby
+	standby := &scriptedStandby{}
+	p := newPair(t, 100*money.Unit, mediaTimeoutAt("a", time.Hour), mediaTimeoutAt("b", time.Hour),
+		nodeSetting{"a", func(c *Config) { c.Cluster.Replication.Standby = standby }},
+		nodeSetting{"b", func(c *Config) { c.Cluster.Replication.Adopter = standby }})
+	o := &ownedCall{handset: p.handset(0, 0), standby: standby}
 	o.handset.call(t.Context(), 0, "a")
 	o.sendKeys(testCode + "#")
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil && k.Where.Focus.Node != "" })
@@ -160,7 +161,7 @@ func newOwnedCall(t *testing.T) *ownedCall {
 		var err error
 		o.copied, err = call.ReadCheckpoint(state)
 		p.must(err)
-		o.call = a.Calls.Get(id)
+		o.call = p.nodes["a"].engine.Node.Calls.Get(id)
 	}
 	return o
 }

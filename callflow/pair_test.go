@@ -375,21 +375,32 @@ const (
 	mediaTimeout = 10 * time.Second
 )
 
+// nodeSetting changes a node's configuration before it starts. A later change would race with the node's goroutines.
+type nodeSetting struct {
+	node  string
+	apply func(*Config)
+}
+
+func mediaTimeoutAt(node string, timeout time.Duration) nodeSetting {
+	return nodeSetting{node, func(c *Config) { c.MediaTimeout = timeout }}
+}
+
 // newPair starts nodes a, b and c; the room's conference runs at b.
-func newPair(t testing.TB, balance money.Amount) *pair {
-	return newPairWith(t, billing.DefaultPolicy(), balance, false)
+func newPair(t testing.TB, balance money.Amount, settings ...nodeSetting) *pair {
+	return newPairWith(t, billing.DefaultPolicy(), balance, false, settings...)
 }
 
 // newOldPair starts nodes that relay their callers, as with nodes of the release before.
-func newOldPair(t testing.TB, balance money.Amount) *pair {
-	return newPairWith(t, billing.DefaultPolicy(), balance, true)
+func newOldPair(t testing.TB, balance money.Amount, settings ...nodeSetting) *pair {
+	return newPairWith(t, billing.DefaultPolicy(), balance, true, settings...)
 }
 
-func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old bool) *pair {
-	return startPair(t, policy, balance, old, func(string) (*prompt.Library, error) { return loadPrompts() })
+func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old bool, settings ...nodeSetting) *pair {
+	return startPair(t, policy, balance, old, func(string) (*prompt.Library, error) { return loadPrompts() }, settings...)
 }
 
-func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
+func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error),
+	settings ...nodeSetting) *pair {
 	testenv.Pace(t)
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]focus.InviteToken{}},
 		nodes: map[string]*testNode{},
@@ -402,7 +413,7 @@ func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bo
 	for _, name := range []string{"a", "b", "c"} {
 		prompts, err := promptsOf(name)
 		p.must(err)
-		p.start(name, prompts)
+		p.start(name, prompts, settings)
 	}
 	return p
 }

@@ -45,7 +45,7 @@ func (h *handset) dialWith(number string, offer []byte, headers ...signaling.Hea
 // It costs nothing before the callee answers, whether this node mixes the caller or relays it.
 func TestCallWithoutAnOfferRingsLikeAnyOther(t *testing.T) {
 	t.Parallel()
-	for name, start := range map[string]func(testing.TB, money.Amount) *pair{"mixed": newPair, "relayed": newOldPair} {
+	for name, start := range map[string]func(testing.TB, money.Amount, ...nodeSetting) *pair{"mixed": newPair, "relayed": newOldPair} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := start(t, 100*money.Unit)

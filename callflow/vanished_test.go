@@ -80,8 +80,7 @@ func TestACallerWhoMissesTheAnswerPaysNothing(t *testing.T) {
 
 func TestAnAuditIsNoACK(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, money.Unit)
-	p.nodes["a"].engine.Node.MediaTimeout = 3 * time.Second // audited after half of it
+	p := newPair(t, money.Unit, mediaTimeoutAt("a", 3*time.Second)) // audited after half of it
 	h := p.handset(1, 0)
 	h.set(func() { h.gone = true })
 	h.callWithoutACK(4, offeranswer.SendRecv)
@@ -115,8 +114,7 @@ func (p *pair) awaitNoAudio() uint64 {
 
 func TestACallerWhoStopsWithoutAnACKNeitherHearsNorPays(t *testing.T) {
 	t.Parallel()
-	p := newPair(t, money.Unit)
-	p.nodes["a"].engine.Node.MediaTimeout = time.Hour
+	p := newPair(t, money.Unit, mediaTimeoutAt("a", time.Hour))
 	h := p.handset(1, 0)
 	send := h.callWithoutACK(3, offeranswer.SendRecv)
 	h.set(func() { h.gone = true })
