@@ -130,3 +130,43 @@ func TestACalleeFailsOverOnceItsCallerIsAnswered(t *testing.T) {
 		})
 	}
 }
+
+// The site has a callee's answer but not its join. The old node, which is the focus, has not yet learned of the takeover.
+func TestACalleeFailsOverFromBeforeItsJoin(t *testing.T) {
+	t.Parallel()
+	p, caller, callee := forwarding(t, nil, false)
+	p.focus.Store(&store.Place{Site: "here", Node: "a"})
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	answered := caller.earlyCall(ctx, accountNumber)
+	p.ringingCheckpoints(2)
+	var id store.CallID
+	var beforeJoin atomic.Pointer[[]byte]
+	p.site.mu.Lock()
+	p.site.kept = func(state []byte) {
+		cp, err := call.ReadCheckpoint(state)
+		if err == nil && cp.Call.Direction != "" && !cp.Call.AnsweredAt.IsZero() && beforeJoin.Load() == nil {
+			id = cp.Call.ID
+			beforeJoin.Store(&state)
+		}
+	}
+	p.site.mu.Unlock()
+	callee.lift()
+	p.must(<-answered)
+	caller.hears(tone.Caller(1), true)
+	var k checkpoint
+	if p.must(json.Unmarshal(*beforeJoin.Load(), &k)); k.ParticipantState.Connected {
+		t.Fatal("the callee has joined in its first answered checkpoint")
+	}
+	p.takeThese(ctx, "c", map[store.CallID][]byte{id: *beforeJoin.Load()})
+	p.eventually("the callee has joined at its next node", func() bool {
+		var k checkpoint
+		return json.Unmarshal(p.states()[id], &k) == nil && k.Call.Node.Node == "c" && k.ParticipantState.Connected
+	})
+	p.nodes["a"].engine.Lost(id, false)
+	caller.hears(tone.Caller(1), true)
+	callee.hears(tone.Caller(0), true)
+	caller.hangUp(ctx)
+	<-callee.ended
+	p.nothingLeft()
+}

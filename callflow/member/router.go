@@ -257,7 +257,7 @@ func (r *router) joinLocal(ctx context.Context, where sites.Assignment, a confer
 func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a conference.Admission) (step string, err error) {
 	m, c := r.member, r.member.call
 	reserving, cancel := context.WithTimeout(ctx, locateTimeout)
-	got, err := r.reserve(reserving, where.Focus, a, 0)
+	got, err := r.reserveFirst(reserving, where.Focus, a)
 	cancel()
 	if err != nil {
 		return "seat", err
@@ -292,6 +292,16 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	s.connect()
 	r.seated(s, where, "forward", got.Conference.ID)
 	return "", nil
+}
+
+// reserveFirst reserves the seat of a caller who has not joined yet. It asks without a term, as the previous release does, whose nodes
+// could otherwise not take the call over. A focus refuses that if an earlier owner has joined since the checkpoint; the term then decides.
+func (r *router) reserveFirst(ctx context.Context, node store.Place, a conference.Admission) (focus.Reserved, error) {
+	got, err := r.reserve(ctx, node, a, 0)
+	if stay := r.member.stay(); errors.Is(err, focus.ErrTaken) && stay != nil {
+		return r.reserve(ctx, node, a, stay.Participant.IngressTerm)
+	}
+	return got, err
 }
 
 func (r *router) reserve(ctx context.Context, node store.Place, a conference.Admission, term uint64) (focus.Reserved, error) {
