@@ -1,12 +1,15 @@
 package labcommands
 
 import (
+	"fmt"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/conclave-voice/conclave/testenv"
 )
 
-// A user takes the lab's database through a failover and a restore. A customer shows which commits it has.
+// A user takes the lab's database through a failover and a restore. Each loses a customer, which the journal brings back.
 func TestTheLabsDatabase(t *testing.T) {
 	testenv.Long(t)
 	u := newUser(t)
@@ -22,15 +25,30 @@ func TestTheLabsDatabase(t *testing.T) {
 	u.sees("primary +DEAD", "database", "kill")
 	u.failsWith("the primary is down", "database", "backup")
 	u.sees(`old primary +DEAD\nb .* primary +runs`, "database", "promote")
-	add := func(name string) { u.sees(name, "exec", "b", "--", u.program, "customers", "add", name) } // fails if the name is taken
-	add("Lost")
+	u.seesLosses(1)
+	u.sees("Lost", "exec", "b", "--", u.program, "customers", "list")
 	u.sees("Kept", "exec", "b", "--", u.program, "customers", "list")
 	u.sees("old primary +runs", "database", "start")
 	u.sees("db .* replica +runs", "database", "rejoin")
 
 	u.sees("The latest backup is of", "database", "backup")
-	add("Later")
+	u.sees("Later", "exec", "b", "--", u.program, "customers", "add", "Later")
+	before := strings.Count(u.does(u.logs()...), lossReport)
 	u.does("database", "restore")
-	add("Later")
+	u.seesLosses(before + 1)
+	u.sees("Later", "exec", "b", "--", u.program, "customers", "list")
 	u.goesDown()
+}
+
+const lossReport = "database lost commits"
+
+// logs returns the command that prints both nodes' logs. Either may be the only one to report a loss, because each has the other's changes.
+func (u *user) logs() []string {
+	return []string{"exec", "a", "--", "cat", filepath.Join(u.dir, "a-1.log"), filepath.Join(u.dir, "b-1.log")}
+}
+
+// seesLosses waits until the nodes have reported lost commits that often.
+func (u *user) seesLosses(count int) {
+	u.Helper()
+	u.sees(fmt.Sprintf("(?s)(%s.*){%d}", lossReport, count), u.logs()...)
 }
