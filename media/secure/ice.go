@@ -2,8 +2,10 @@ package secure
 
 import (
 	"crypto/rand"
+	"encoding/binary"
 	"net/netip"
 	"strings"
+	"time"
 
 	"github.com/pion/stun/v4"
 
@@ -17,6 +19,7 @@ import (
 type ice struct {
 	ours, theirs offeranswer.Credentials
 	found        bool // a check with these credentials has arrived
+	nomination   nomination
 }
 
 // ICE returns our credentials for a peer with the given ones.
@@ -32,8 +35,8 @@ func (c *Channel) ICE(peer offeranswer.Credentials) offeranswer.Credentials {
 func (c *Channel) Ufrag() string { return c.ice.ours.Ufrag }
 
 // Check returns the response to a binding request, or nil if it is not from the peer. chosen reports whether media should use its path,
-// because it is the first or the peer has nominated it.
-func (c *Channel) Check(request []byte, from netip.AddrPort) (response []byte, chosen bool) {
+// because it is the first or the peer has nominated it. now is by any monotonic clock.
+func (c *Channel) Check(request []byte, from netip.AddrPort, now time.Duration) (response []byte, chosen bool) {
 	var m stun.Message
 	var user stun.Username
 	integrity := stun.NewShortTermIntegrity(c.ice.ours.Password)
@@ -45,17 +48,45 @@ func (c *Channel) Check(request []byte, from netip.AddrPort) (response []byte, c
 	if err != nil {
 		return nil, false
 	}
-	chosen = !c.ice.found || nominates(&m)
+	priority, nominated := nominates(&m)
+	chosen = nominated && c.ice.nomination.yieldsTo(priority, now) || !c.ice.found
 	c.ice.found = true
 	return answer.Raw, chosen
 }
 
+// nominationRound is how long after the first nomination others still compete with it.
+const nominationRound = 2 * time.Second
+
+// nomination is the best one of the first round. A peer that nominates aggressively, as Firefox does, nominates each path that it checks,
+// and uses the first with the highest priority (RFC 5245 section 8.1.1.2). A later nomination means that the peer has moved.
+type nomination struct {
+	made     bool
+	firstAt  time.Duration
+	priority uint32
+}
+
+// yieldsTo reports whether a further nomination decides the path.
+func (n *nomination) yieldsTo(priority uint32, now time.Duration) bool {
+	if !n.made {
+		n.made, n.firstAt = true, now
+	} else if priority <= n.priority && now-n.firstAt < nominationRound {
+		return false
+	}
+	n.priority = priority
+	return true
+}
+
 // nominates looks at the attributes that are signed. Anybody can add others behind them (RFC 8489 section 14.5).
-func nominates(m *stun.Message) bool {
+func nominates(m *stun.Message) (priority uint32, ok bool) {
 	for _, a := range m.Attributes {
-		if a.Type == stun.AttrMessageIntegrity || a.Type == stun.AttrUseCandidate {
-			return a.Type == stun.AttrUseCandidate
+		switch {
+		case a.Type == stun.AttrMessageIntegrity:
+			return priority, ok
+		case a.Type == stun.AttrUseCandidate:
+			ok = true
+		case a.Type == stun.AttrPriority && len(a.Value) == 4:
+			priority = binary.BigEndian.Uint32(a.Value)
 		}
 	}
-	return false
+	return priority, ok
 }

@@ -175,14 +175,14 @@ func TestChecks(t *testing.T) {
 	peer := offeranswer.Credentials{Ufrag: "peer", Password: "one"}
 	ours := c.ICE(peer)
 	nominate := []stun.Setter{stun.RawAttribute{Type: stun.AttrUseCandidate}}
-	if response, _ := c.Check(check(offeranswer.Credentials{Ufrag: ours.Ufrag, Password: "guessed"}, nominate, nil), from); response != nil {
+	if response, _ := c.Check(check(offeranswer.Credentials{Ufrag: ours.Ufrag, Password: "guessed"}, nominate, nil), from, 0); response != nil {
 		t.Error("a check without the password is answered")
 	}
 	for i, k := range []struct {
 		request []byte
 		chosen  bool
 	}{{check(ours, nil, nil), true}, {check(ours, nil, nil), false}, {check(ours, nil, nominate), false}, {check(ours, nominate, nil), true}} {
-		response, chosen := c.Check(k.request, from)
+		response, chosen := c.Check(k.request, from, 0)
 		m, seen := &stun.Message{Raw: response}, stun.XORMappedAddress{}
 		if m.Decode() != nil || stun.NewShortTermIntegrity(ours.Password).Check(m) != nil || seen.GetFrom(m) != nil || seen.String() != from.String() || chosen != k.chosen {
 			t.Errorf("check %d: %v, chosen %v", i, m, chosen)
@@ -192,8 +192,8 @@ func TestChecks(t *testing.T) {
 		t.Error("the credentials change without a restart")
 	}
 	restarted := c.ICE(offeranswer.Credentials{Ufrag: "peer", Password: "two"})
-	old, _ := c.Check(check(ours, nominate, nil), from)
-	if _, chosen := c.Check(check(restarted, nil, nil), from); old != nil || !chosen {
+	old, _ := c.Check(check(ours, nominate, nil), from, 0)
+	if _, chosen := c.Check(check(restarted, nil, nil), from, 0); old != nil || !chosen {
 		t.Errorf("after a restart, an old check is answered by %v, and a new one chosen: %v", old, chosen)
 	}
 }
@@ -207,7 +207,7 @@ func FuzzDatagram(f *testing.F) {
 	f.Fuzz(func(t *testing.T, datagram []byte) {
 		_, rtp := a.Open(nil, bytes.Clone(datagram))
 		_, rtcp := a.OpenReport(bytes.Clone(datagram))
-		if response, _ := a.Check(datagram, netip.MustParseAddrPort("192.0.2.1:9")); rtp || rtcp || response != nil {
+		if response, _ := a.Check(datagram, netip.MustParseAddrPort("192.0.2.1:9"), 0); rtp || rtcp || response != nil {
 			t.Errorf("%q is taken", datagram)
 		}
 	})

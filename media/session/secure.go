@@ -106,7 +106,7 @@ func (s *Session) decrypt(d sockets.Datagram, now time.Duration, by *Traffic) (p
 
 // check answers an ICE check. Only the peer knows the password, so a valid check proves its address.
 func (s *Session) check(d sockets.Datagram, now time.Duration) {
-	response, chosen := s.encryption.Check(d.Data, d.From)
+	response, chosen := s.encryption.Check(d.Data, d.From, now)
 	if response == nil {
 		s.stats.Strays++
 		return

@@ -34,6 +34,7 @@ type Conn struct {
 	logger     hclog.Logger
 	stop       context.CancelFunc
 	handshakes sync.WaitGroup
+	createdAt  time.Time
 
 	mu        sync.Mutex // before that of the listener
 	channel   *secure.Channel
@@ -44,7 +45,7 @@ type Conn struct {
 }
 
 func newConn(l *listener, logger hclog.Logger) *Conn {
-	return &Conn{listener: l, logger: logger, channel: secure.New(), stop: func() {}}
+	return &Conn{listener: l, logger: logger, channel: secure.New(), stop: func() {}, createdAt: time.Now()}
 }
 
 func (c *Conn) open(keys offeranswer.Keys) error {
@@ -115,7 +116,7 @@ func (c *Conn) decrypt(b []byte, from netip.AddrPort) (plain []byte) {
 }
 
 func (c *Conn) check(request []byte, from netip.AddrPort) {
-	response, chosen := c.channel.Check(request, from)
+	response, chosen := c.channel.Check(request, from, time.Since(c.createdAt))
 	if response == nil {
 		return
 	}
