@@ -48,32 +48,14 @@ func (c *Channel) Check(request []byte, from netip.AddrPort, now time.Duration) 
 	if err != nil {
 		return nil, false
 	}
-	priority, nominated := nominates(&m)
-	chosen = nominated && c.ice.nomination.yieldsTo(priority, now) || !c.ice.found
+	if priority, nominated := nominates(&m); nominated {
+		chosen = c.ice.nomination.yieldsTo(from, priority, now)
+	} else {
+		chosen = c.ice.nomination.breaksTie(from, now)
+	}
+	chosen = chosen || !c.ice.found
 	c.ice.found = true
 	return answer.Raw, chosen
-}
-
-// nominationRound is how long after the first nomination others still compete with it.
-const nominationRound = 2 * time.Second
-
-// nomination is the best one of the first round. A peer that nominates aggressively, as Firefox does, nominates each path that it checks,
-// and uses the first with the highest priority (RFC 5245 section 8.1.1.2). A later nomination means that the peer has moved.
-type nomination struct {
-	made     bool
-	firstAt  time.Duration
-	priority uint32
-}
-
-// yieldsTo reports whether a further nomination decides the path.
-func (n *nomination) yieldsTo(priority uint32, now time.Duration) bool {
-	if !n.made {
-		n.made, n.firstAt = true, now
-	} else if priority <= n.priority && now-n.firstAt < nominationRound {
-		return false
-	}
-	n.priority = priority
-	return true
 }
 
 // nominates looks at the attributes that are signed. Anybody can add others behind them (RFC 8489 section 14.5).
