@@ -13,7 +13,8 @@ const blocksPerFrame = 2
 // Filter removes DTMF tones from audio. It delays each frame by one, so that a tone, which is detected within 40 ms, can be blanked
 // entirely. That costs 20 ms of delay, and up to 10 ms of speech on either side of the tone.
 //
-// Audio that merely resembles a digit for 20 ms is blanked too, and so is what a jitter buffer makes of a tone with gaps.
+// Audio that merely resembles a digit for 20 ms is blanked too, and so is what a jitter buffer makes of a tone with gaps. After
+// a digit with a gap, that costs up to 200 ms of speech.
 type Filter struct {
 	detector *Detector
 	remnants remnants
@@ -59,10 +60,10 @@ func (f *Filter) process(pcm []int16, concealed bool) (digit Digit, ok bool) {
 			f.remnants.expect(d.last)
 		}
 		if d := f.detector.step(&b); d != 0 {
-			digit, ok = d, true
+			digit, ok, f.remnants.digit = d, true, true
 		}
 		repeated := f.onset.isRepeatedIn(&b, concealed)
-		if blank[i] = f.remnants.has(&b) || repeated || f.detector.Suspect(); blank[i] {
+		if blank[i] = f.remnants.has(&b, concealed) || repeated || f.detector.Suspect(); blank[i] {
 			f.blankBefore(&blank, i)
 		}
 	}

@@ -46,9 +46,8 @@ func (g gap) arrival(packet int) int {
 	return g.from + g.packets
 }
 
-// The end of a tone that a gap cuts off is recognized only if it fills a block, so that much may be heard.
 func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
-	const first, blockMicroseconds = 10, 10_000
+	const first, maxMicroseconds = 10, 1000
 	var gaps []gap
 	for from := first; from <= first+6; from++ {
 		for _, packets := range []int{1, 2, 6} {
@@ -57,11 +56,11 @@ func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
 	}
 	for _, digit := range digitsByCode {
 		tone, _ := Generate(Digit(digit), sampleRate, 100*time.Millisecond, -10)
-		for _, offset := range []int{0, 4, 9, 13, 15, 17} {
+		for _, offset := range []int{0, 6, 9, 13, 14, 17} {
 			pcm := make([]int16, 600*ms)
 			copy(pcm[(20*first+offset)*ms:], tone)
 			for _, g := range gaps {
-				if leak := leaked(playedOut(filterFor(t, sampleRate), pcm, g.arrival), tone, sampleRate); leak > blockMicroseconds {
+				if leak := leaked(playedOut(filterFor(t, sampleRate), pcm, g.arrival), tone, sampleRate); leak > maxMicroseconds {
 					t.Errorf("key %c at %d ms with %+v: leaked %.0f µs of tone", digit, offset, g, leak)
 				}
 			}
