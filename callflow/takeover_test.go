@@ -342,6 +342,27 @@ func TestACutOffNodeSeatsNoCallerWhoHasFailedOver(t *testing.T) {
 	p.nothingLeft()
 }
 
+func TestACutOffNodeSeatsNoCallerBeforeASlowTakeover(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var attempts atomic.Int32
+	p.expecting = func() bool { attempts.Add(1); return true }
+	h := p.handset(0, 0)
+	h.call(ctx, 0, "a")
+	h.sendKeys(testCode + "#")
+	p.eventually("the node has held the caller back three times", func() bool { return attempts.Load() >= 3 })
+	p.unled.Store(true)
+	p.take(ctx, "c")
+	p.eventually("the old node has dropped the call", func() bool { return p.nodes["a"].engine.Node.Calls.Len() == 0 })
+	if n := p.seated.Load(); n != 0 {
+		t.Errorf("the old node has asked for %d seats", n)
+	}
+	h.hangUp(ctx)
+	p.nothingLeft()
+}
+
 // After a power failure of a whole site, the callers are long gone. Their stays end when the node died, according to the store.
 func TestNobodyKnowsWhenTheCallerLeft(t *testing.T) {
 	t.Parallel()

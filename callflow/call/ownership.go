@@ -104,6 +104,12 @@ func (f *Failover) MayHaveMoved() bool {
 	return facts.MayHaveMoved() && facts.Endpoint.Confirmed
 }
 
+// ExpectsTakeover reports whether another node may be about to resume the call from a checkpoint that this one can no longer replace.
+func (f *Failover) ExpectsTakeover() bool {
+	c, expects := f.call, f.call.Node.Replication.ExpectsTakeover
+	return expects != nil && c.Answered() && expects(c.Now().Sub(c.answeredAt)) && !f.forbidden.Load()
+}
+
 // perform carries out an effect. It returns the result of one that holds the call, and otherwise nil.
 func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	c := f.call

@@ -100,7 +100,7 @@ func (r *router) attempt() {
 			around, err := r.bypass(step.Where)
 			step = r.journey.Found(c.Now(), around, err)
 		case journey.Enter:
-			if c.Failover.MayHaveMoved() && r.journey.AwaitsProbe(c.Now()) {
+			if r.awaitsFailover() {
 				return
 			}
 			var err error
@@ -135,6 +135,12 @@ func (r *router) attempt() {
 			return
 		}
 	}
+}
+
+// awaitsFailover reports whether a new caller must wait, because this node is cut off from its site and may lose the call.
+func (r *router) awaitsFailover() bool {
+	f, now := &r.member.call.Failover, r.member.call.Now()
+	return f.ExpectsTakeover() && r.journey.AwaitsTakeover(now) || f.MayHaveMoved() && r.journey.AwaitsProbe(now)
 }
 
 func failureOf(step string, err error) journey.Failure {

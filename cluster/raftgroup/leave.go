@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -176,4 +177,13 @@ func (g *Group) Status() Status {
 func (g *Group) Leaderless() bool {
 	leader, _, _ := g.leadership.now()
 	return nodeOf(leader) == ""
+}
+
+// LeaderlessFor returns how long this node has known no leader, or 0 if it knows one.
+func (g *Group) LeaderlessFor() time.Duration {
+	leader, _, lost := g.leadership.now()
+	if nodeOf(leader) != "" {
+		return 0
+	}
+	return time.Since(lost)
 }

@@ -19,6 +19,7 @@ import (
 func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
 		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.group.Leaderless() },
+		ExpectsTakeover: func(age time.Duration) bool { return c.config.Timing.expectsTakeover(c.group.LeaderlessFor(), age) },
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},

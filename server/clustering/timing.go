@@ -92,3 +92,12 @@ func (t Timing) probes() (every time.Duration, c reach.Config) {
 	c.ForgetAfter = max(c.ForgetAfter, 2*c.MaxHold)
 	return t.ofSite(500 * time.Millisecond), c
 }
+
+// takeoverTime is what the other nodes need to elect a leader and to take a node's calls over, once it counts as dead.
+const takeoverTime = 3 * time.Second
+
+// expectsTakeover reports whether the other nodes may be about to take over a call that a node without a leader answered age ago. They
+// do not know a call that is younger than the partition.
+func (t Timing) expectsTakeover(leaderlessFor, age time.Duration) bool {
+	return leaderlessFor > 0 && leaderlessFor < min(age, t.Node+takeoverTime)
+}

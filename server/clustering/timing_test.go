@@ -103,3 +103,21 @@ func TestTimingsThatCannotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestATakeoverIsExpectedAsLongAsTheNodeTimeoutNeeds(t *testing.T) {
+	for name, c := range map[string]struct {
+		nodeTimeout, leaderlessFor, age time.Duration
+		expected                        bool
+	}{
+		"with a leader":                {minNode, 0, time.Minute, false},
+		"just cut off":                 {minNode, 3 * time.Second, time.Minute, true},
+		"a call from after the cut":    {minNode, 3 * time.Second, time.Second, false},
+		"a site without a quorum":      {minNode, 5 * time.Second, time.Minute, false},
+		"the longest timeout":          {maxNode, 12 * time.Second, time.Minute, true},
+		"no quorum, with that timeout": {maxNode, 14 * time.Second, time.Minute, false},
+	} {
+		if got := (Timing{Node: c.nodeTimeout}).expectsTakeover(c.leaderlessFor, c.age); got != c.expected {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}

@@ -69,20 +69,21 @@ const (
 type Journey struct {
 	Here store.Place
 
-	setback setback
-	returns bool // the caller has lost a conference
-	began   time.Time
-	due     time.Time
-	tries   int
-	over    sites.Assignment // the last one found to have ended
-	where   sites.Assignment
-	around  bool // there is no way around the node that is asked
-	probed  bool // see AwaitsProbe
+	setback   setback
+	returns   bool // the caller has lost a conference
+	began     time.Time
+	timedFrom time.Time // the start of the timeout
+	due       time.Time
+	tries     int
+	over      sites.Assignment // the last one found to have ended
+	where     sites.Assignment
+	around    bool // there is no way around the node that is asked
+	probed    bool // see AwaitsProbe
 }
 
 // Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
 func (j *Journey) Begin(now time.Time, returns bool) {
-	j.returns, j.began, j.due, j.tries, j.over = returns, now, now, 0, sites.Assignment{}
+	j.returns, j.began, j.timedFrom, j.due, j.tries, j.over = returns, now, now, now, 0, sites.Assignment{}
 }
 
 // Due returns the time of the next attempt.
@@ -147,6 +148,16 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 	return j.Failed(now, Transient, errStillSilent)
 }
 
+// AwaitsTakeover handles the Enter of a new caller whose call is about to fail over. The next node would not know its seat, and would ask
+// for the code again. It reports whether to Wait instead. The join's timeout begins again.
+func (j *Journey) AwaitsTakeover(now time.Time) bool {
+	if j.returns {
+		return false
+	}
+	j.timedFrom, j.due = now, now.Add(pause)
+	return true
+}
+
 // AwaitsProbe handles the Enter of a new caller who may have failed over while this node looked for its conference. It reports
 // whether to Wait instead. That happens once, because an endpoint that stays silent may still be here.
 func (j *Journey) AwaitsProbe(now time.Time) bool {
@@ -165,7 +176,7 @@ func (j *Journey) Failed(now time.Time, f Failure, err error) Step {
 	switch {
 	case f == Taken:
 		return Step{Kind: Leave}
-	case f == Final || j.Took(now) > j.timeout(f):
+	case f == Final || now.Sub(j.timedFrom) > j.timeout(f):
 		return Step{Kind: Refuse, Err: err}
 	}
 	j.tries++

@@ -211,3 +211,19 @@ func TestANewCallerWaitsOnceForItsProbe(t *testing.T) {
 		t.Error("it waits again")
 	}
 }
+
+func TestANewCallerOutwaitsASlowTakeover(t *testing.T) {
+	if j := begin(t, true).located(here); j.journey.AwaitsTakeover(j.now) {
+		t.Error("a caller who has lost its conference waits")
+	}
+	j := begin(t, false)
+	for range 2 * joinTime / pause {
+		if !j.located(here).journey.AwaitsTakeover(j.now) {
+			t.Fatal("a new caller does not wait")
+		}
+		j.later(pause)
+	}
+	if step := j.journey.Failed(j.now, Transient, errStillSilent); step.Kind != Wait {
+		t.Errorf("its first failure leads to %s", step.Kind)
+	}
+}
