@@ -23,15 +23,15 @@ func TestPortalStopsFraud(t *testing.T) {
 	b.Click("main", "Edit settings")
 	b.submit("Save", "maxInboundCalls", "20", "maxCallSeconds", "3600")
 	has(account, `"maxCallSeconds":3600,"maxInboundCalls":20`)
-	for _, page := range []string{account, customer} {
-		b.visit(page)
-		b.Shows(map[string]string{account: "Ledger", customer: "Customer since"}[page])
+	for _, c := range []struct{ page, landmark, name string }{{account, "Ledger", "account one"}, {customer, "Customer since", "one"}} {
+		b.visit(c.page)
+		b.Shows(c.landmark)
 		b.Click("main", "Block")
 		b.submit("Block")
 		b.Shows("Unblock")
-		has(page, `"blockedBy":"operator"`)
+		has(c.page, `"blockedBy":"operator"`)
 		b.Click("main", "Unblock")
-		b.Shows("Unblocked")
+		b.Shows("Unblocked " + c.name + ".")
 	}
 	has(account, `"blocked":false`)
 
