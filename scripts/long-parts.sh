@@ -40,15 +40,22 @@ lab         ^testenv/lab$             .
 tools       ^(testenv|chaos)/         .
 node        ^(cli|server)(/|$)        .
 callflow    ^callflow$                .
+exploration /ownership/explore$       .
+sizes       ^api/apitest$             ^TestLargePriceList
+portal      ^api/apitest$             Portal|Browser|Pages|^TestOperator
+api         ^api(/|$)                 .
 packages    .                         .
 '
+
+# These parts run without the race detector. The exploration has no goroutines, and large files would exceed their time limit.
+unraced_parts='^(exploration|sizes)$'
 
 # The reports of chaos runs, and the logs of failed tests.
 reports=${TMPDIR:-/tmp}/conclave-long-run
 
 # A part runs its function prepare_PART, the tests of its rules, and its function step_PART. It need not have the functions.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
-long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults)
+long_parts+=(fuzz-media fuzz benchmarks chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -173,6 +180,10 @@ run_tests_of() { # PART
 	selection=$(select_tests "$1")
 	while read -ra words && [ ${#words[@]} -gt 0 ]; do
 		side_by_side=()
+		if [[ $1 =~ $unraced_parts ]]; then
+			run_long -run "${words[0]}" -skip "${words[1]}" "${words[@]:2}" </dev/null
+			continue
+		fi
 		# The lab's network and callers run in the test's process. With the detector they fall behind, which cuts the sites off.
 		if [ "${words[*]:2}" = "$module/e2e/sites" ]; then
 			build_program
