@@ -154,6 +154,7 @@ func (s *schedule) resume(now time.Time) (wake time.Time) {
 		}
 		still = append(still, l)
 	}
+	clear(s.paused[len(still):]) // or delivered records would stay in memory
 	s.paused = still
 	return wake
 }
@@ -178,6 +179,7 @@ func (s *schedule) gather() (work []record) {
 		work = append(work, l.records[:n]...)
 		l.taken = n
 	}
+	clear(s.ready[len(rest):])
 	s.ready = rest
 	return work
 }
