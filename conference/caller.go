@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -20,22 +21,22 @@ type Caller struct {
 	caller       string // its identity, as others may see it
 	role         store.Role
 	branch       *Branch
-	view         *view                        // of its conference
-	sendCommand  func(Command) error          // sends a command to its conference
-	voice        announcer                    // for this participant alone
-	notify       atomic.Pointer[func()]       // see Notify; may be nil
-	stateUpdates chan roster.ParticipantState // of size 1: the latest
-	priorState   *roster.ParticipantState     // in the previous conference; nil for a newcomer
-	unheard      string                       // DTMF digits that the previous conference missed
-	from         *Caller                      // in the previous conference; nil if not at this node
-	onDetach     func()                       // releases the branch; nil if this node is the focus, unless Promote has set it
+	view         *view                         // of its conference
+	sendCommand  func(Command) error           // sends a command to its conference
+	voice        announcer                     // for this participant alone
+	notify       atomic.Pointer[func()]        // see Notify; may be nil
+	stateUpdates chan *roster.ParticipantState // of size 1: the latest
+	priorState   *roster.ParticipantState      // in the previous conference; nil for a newcomer
+	unheard      string                        // DTMF digits that the previous conference missed
+	from         *Caller                       // in the previous conference; nil if not at this node
+	onDetach     func()                        // releases the branch; nil if this node is the focus, unless Promote has set it
 	detachOnce   sync.Once
 
 	// Guarded by the branch's lock.
 	port      *mixer.Port
-	lastState roster.ParticipantState // last sent to stateUpdates
-	bridging  bool                    // it comes from a local conference, and this one has decided nothing about it since
-	arrived   time.Time               // when it joined
+	lastState *roster.ParticipantState // last sent to stateUpdates, or nil
+	bridging  bool                     // it comes from a local conference, and this one has decided nothing about it since
+	arrived   time.Time                // when it joined
 	callerSettings
 }
 
@@ -62,7 +63,7 @@ type callerSettings struct {
 func newCaller(a Admission, b *Branch, v *view, sendCommand func(Command) error) *Caller {
 	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, sendCommand: sendCommand,
 		voice: b.announce.in(a.Chosen), priorState: a.State, unheard: a.Keys, from: a.From,
-		stateUpdates: make(chan roster.ParticipantState, 1), bridging: a.State != nil && a.State.Bridged, arrived: b.host.config.Clock.Now(),
+		stateUpdates: make(chan *roster.ParticipantState, 1), bridging: a.State != nil && a.State.Bridged, arrived: b.host.config.Clock.Now(),
 		callerSettings: callerSettings{keys: keypad{keys: b.keys}, unready: a.Keys != "",
 			recordingAnnounced: a.State != nil && a.State.Recording.On(),
 			captionsAnnounced:  a.State != nil && a.State.Captions != nil && !a.State.InLobby && a.State.Open}}
@@ -81,8 +82,8 @@ func (c *Caller) wake() {
 	}
 }
 
-// StateUpdates delivers the participant's state whenever it changes. The channel holds only the latest state.
-func (c *Caller) StateUpdates() <-chan roster.ParticipantState { return c.stateUpdates }
+// StateUpdates delivers the participant's state whenever it changes. The channel holds only the latest state, which must not be changed.
+func (c *Caller) StateUpdates() <-chan *roster.ParticipantState { return c.stateUpdates }
 
 // publishState sends the latest state to StateUpdates. The lock is held.
 func (c *Caller) publishState() {
@@ -92,20 +93,16 @@ func (c *Caller) publishState() {
 	if c.branch.policy.FromCall {
 		st.Bridge.Partner = partnerOf(c)
 	}
-	if !in || st == c.lastState {
+	if !in || c.lastState != nil && st == *c.lastState {
 		return
 	}
-	if was := c.lastState; was == (roster.ParticipantState{}) && c.priorState != nil {
-		c.announcePlacement(*c.priorState, st)
-	} else {
-		c.announcePlacement(was, st)
-	}
-	c.lastState = st
+	c.announcePlacement(*cmp.Or(c.lastState, c.priorState, &roster.ParticipantState{}), st)
+	c.lastState = new(st)
 	select {
 	case <-c.stateUpdates: // drop the unread state
 	default:
 	}
-	c.stateUpdates <- st
+	c.stateUpdates <- c.lastState
 	c.wake()
 }
 

@@ -152,7 +152,7 @@ func (c *Caller) Attached() bool {
 func (c *Caller) Latest(known roster.ParticipantState) roster.ParticipantState {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
-	if c.lastState != (roster.ParticipantState{}) {
+	if c.lastState != nil {
 		known = c.lastState.Lasting()
 	}
 	if c.mutes {

@@ -83,7 +83,7 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 	}
 	w := &remoteCaller{id: id}
 	if from != nil {
-		st := <-from.caller.StateUpdates()
+		st := *<-from.caller.StateUpdates()
 		st.Bridged = from.local
 		a.State, a.From, w.port = &st, from.caller, from.port
 	} else {

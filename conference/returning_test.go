@@ -62,7 +62,7 @@ func TestParticipantStateIsRestored(t *testing.T) {
 	if err := errors.Join(c.Do(Command{Verb: Mute, Participant: g.id, On: true, By: By{API: "test"}}), c.Do(Command{Verb: Lock, On: true, By: By{API: "test"}})); err != nil {
 		t.Fatal(err)
 	}
-	st := <-g.seat.StateUpdates()
+	st := *<-g.seat.StateUpdates()
 	if !st.MutedByModerator || !st.Locked {
 		t.Fatalf("%+v", st)
 	}
@@ -76,7 +76,7 @@ func TestParticipantStateIsRestored(t *testing.T) {
 	if err := seat.Enter(g.port, nil); err != nil {
 		t.Fatal(err)
 	}
-	if now := <-seat.StateUpdates(); now != st {
+	if now := *<-seat.StateUpdates(); now != st {
 		t.Errorf("%+v, had %+v", now, st)
 	}
 	if _, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: "stranger", Kind: store.KindMain, Epoch: 100}); !errors.Is(err, roster.ErrLocked) {

@@ -112,7 +112,7 @@ func (f *follower) accompany(ctx context.Context, seat *conference.Seat, stream 
 	for {
 		select {
 		case st := <-seat.StateUpdates():
-			f.keep(st)
+			f.keep(*st)
 			if !st.Leaving {
 				continue
 			}

@@ -41,8 +41,8 @@ type participant struct {
 
 	// Owned by the leg's turn.
 	span        *tracing.Trail
-	released    <-chan conference.Release      // nil before the seat is entered
-	updates     <-chan roster.ParticipantState // nil unless the caller is relayed
+	released    <-chan conference.Release       // nil before the seat is entered
+	updates     <-chan *roster.ParticipantState // nil unless the caller is relayed
 	state       roster.ParticipantState
 	stateUnsent bool
 	outage      time.Duration // as in conference.Parting
@@ -135,7 +135,7 @@ func (p *participant) enter(name []int16) {
 func (p *participant) Ready() func() {
 	select {
 	case st := <-p.updates: // before a release, so that a caller who moves keeps its state
-		return func() { p.sendState(st) }
+		return func() { p.sendState(*st) }
 	default:
 	}
 	select {

@@ -56,7 +56,7 @@ type focusLeg struct {
 	parting     atomic.Pointer[conference.Parting] // for the BYE; may be nil
 	older       *focusLeg                          // of the same caller; guarded by Service.mu
 
-	updates     chan roster.ParticipantState // holds the latest
+	updates     chan *roster.ParticipantState // holds the latest
 	released    chan conference.Release
 	releaseOnce sync.Once
 }
@@ -99,7 +99,7 @@ func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.A
 	}
 	l := &focusLeg{
 		member: m, node: node, participant: a.Participant, relays: !mixed,
-		updates: make(chan roster.ParticipantState, 1), released: make(chan conference.Release, 1),
+		updates: make(chan *roster.ParticipantState, 1), released: make(chan conference.Release, 1),
 	}
 	if config.EncryptsTo != nil && config.EncryptsTo(node) {
 		request.Node, l.encrypted = focus.NodeName(node), true
@@ -166,7 +166,7 @@ func (l *focusLeg) Ended(end signaling.End) {
 func (l *focusLeg) update(st roster.ParticipantState) {
 	for {
 		select {
-		case l.updates <- st:
+		case l.updates <- &st:
 			l.member.call.Leg.Wake()
 			return
 		default:

@@ -64,7 +64,7 @@ type Member struct {
 
 	seat             seat // nil unless joined
 	released         <-chan conference.Release
-	updates          <-chan roster.ParticipantState
+	updates          <-chan *roster.ParticipantState
 	conference       store.ConferenceID
 	participantState roster.ParticipantState
 	failed           uint32              // the id of the bridge's last transfer, if that has failed

@@ -83,8 +83,8 @@ func TestNothingIsDueAfterAMove(t *testing.T) {
 // moves, or the caller would be muted in the next conference.
 func TestParticipantStateComesBeforeTheRelease(t *testing.T) {
 	for range 100 { // select chooses at random
-		participantState, release := make(chan roster.ParticipantState, 1), make(chan conference.Release, 1)
-		participantState <- roster.ParticipantState{Role: store.RoleSpeaker}
+		participantState, release := make(chan *roster.ParticipantState, 1), make(chan conference.Release, 1)
+		participantState <- &roster.ParticipantState{Role: store.RoleSpeaker}
 		release <- conference.Release{Cause: store.CauseMoved}
 		c := part{&Member{updates: participantState, released: release}}
 		if c.Ready() == nil || len(participantState) != 0 || len(release) != 1 {

@@ -39,13 +39,13 @@ func (s *mixedSeat) connect() {
 	s.caller.PressUnheard()
 }
 
-func (s *mixedSeat) StateUpdates() <-chan roster.ParticipantState { return s.caller.StateUpdates() }
-func (s *mixedSeat) press(e call.DTMF)                            { s.caller.Key(e.Digit) }
-func (s *mixedSeat) Hold(held bool)                               { s.caller.Hold(held) }
-func (s *mixedSeat) HoldByApplication()                           { s.caller.HoldByApplication() }
-func (s *mixedSeat) Say(prompts ...prompt.ID)                     { s.caller.Say(prompts...) }
-func (s *mixedSeat) command(k conference.Command)                 { s.caller.Submit(k) }
-func (s *mixedSeat) unanswered() []conference.Command             { return s.commands.takeAll() }
+func (s *mixedSeat) StateUpdates() <-chan *roster.ParticipantState { return s.caller.StateUpdates() }
+func (s *mixedSeat) press(e call.DTMF)                             { s.caller.Key(e.Digit) }
+func (s *mixedSeat) Hold(held bool)                                { s.caller.Hold(held) }
+func (s *mixedSeat) HoldByApplication()                            { s.caller.HoldByApplication() }
+func (s *mixedSeat) Say(prompts ...prompt.ID)                      { s.caller.Say(prompts...) }
+func (s *mixedSeat) command(k conference.Command)                  { s.caller.Submit(k) }
+func (s *mixedSeat) unanswered() []conference.Command              { return s.commands.takeAll() }
 
 // submit sends the focus a command that the local branch has derived from the caller's input. It does not wait.
 func (s *mixedSeat) submit(k conference.Command) error {

@@ -148,7 +148,7 @@ func (m part) Describe(v *callinfo.Call) {
 func (m part) Ready() func() {
 	select {
 	case st := <-m.updates: // before a release, so that a caller who moves keeps its state
-		return func() { m.changed(st) }
+		return func() { m.changed(*st) }
 	default:
 	}
 	select {

@@ -68,9 +68,9 @@ func (s *relayedSeat) connect() {
 	s.renegotiate()
 }
 
-func (s *relayedSeat) StateUpdates() <-chan roster.ParticipantState { return s.updates }
-func (s *relayedSeat) linger() bool                                 { return false }
-func (s *relayedSeat) unanswered() []conference.Command             { return nil }
+func (s *relayedSeat) StateUpdates() <-chan *roster.ParticipantState { return s.updates }
+func (s *relayedSeat) linger() bool                                  { return false }
+func (s *relayedSeat) unanswered() []conference.Command              { return nil }
 
 func (s *relayedSeat) press(e call.DTMF) {
 	s.member.unheard.press(e, s.member.call.Now())

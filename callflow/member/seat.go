@@ -14,7 +14,7 @@ import (
 // seat is a caller's place in a conference: a localSeat, a mixedSeat or a relayedSeat.
 type seat interface {
 	// StateUpdates delivers the latest participant state whenever it changes.
-	StateUpdates() <-chan roster.ParticipantState
+	StateUpdates() <-chan *roster.ParticipantState
 	// Released delivers the end of the seat, once.
 	Released() <-chan conference.Release
 
