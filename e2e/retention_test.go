@@ -29,7 +29,7 @@ func TestPruningManyCallsDisturbsNoCaller(t *testing.T) {
 	testenv.Long(t)
 	size := "1000000"
 	if node.Race { // SQLite is many times slower
-		size = "10000"
+		size = "20000"
 	}
 	calls, err := strconv.Atoi(cmp.Or(os.Getenv("CONCLAVE_TEST_PRUNED_CALLS"), size))
 	must(t, err)
