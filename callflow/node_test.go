@@ -157,8 +157,8 @@ func (p *pair) start(name string, prompts *prompt.Library, settings []nodeSettin
 			}},
 		Cluster: Cluster{Foci: others, Links: n.voices, InviteTokens: p.proofs, Replication: call.Replication{
 			Custody: keeper{p.site, name}, Leaderless: p.unled.Load,
-			ExpectsTakeover: func(time.Duration) bool { return p.expecting != nil && p.expecting() },
-			Began:           func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },
+			TakeoverWithin: p.takeoverWithin,
+			Began:          func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },
 			Run: func(store.Place, int64) call.NodeRun {
 				return call.NodeRun{Heard: *cmp.Or(p.lastHeard.Load(), new(time.Now()))}
 			},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/netip"
 	"sync"
+	"time"
 
 	"github.com/jonboulle/clockwork"
 
@@ -295,3 +296,10 @@ func (p *pair) Alive(store.Place) bool                        { return true }
 func (p from) Ping(_ context.Context, node store.Place) error { return p.reach(node) }
 
 var errUnreachable = errors.New("the node cannot be reached")
+
+func (p *pair) takeoverWithin(time.Duration) time.Duration {
+	if p.expecting == nil {
+		return 0
+	}
+	return p.expecting()
+}

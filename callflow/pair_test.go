@@ -50,7 +50,7 @@ type pair struct {
 	held       func()                           // when set: before the call to the seat that was reserved
 	joined     func()                           // when set: after the focus has answered that call, and before the ingress learns of it
 	locating   func()                           // when set: before a conference is located
-	expecting  func() bool                      // when set: whether a node expects a takeover
+	expecting  func() time.Duration             // when set: how long a node expects a takeover
 	silent     netip.AddrPort                   // when set: where calls between nodes go, and nobody answers
 	parted     atomic.Bool                      // a and b are partitioned, except for RTP
 	homeless   atomic.Bool                      // no conference can be located

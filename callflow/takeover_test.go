@@ -348,7 +348,7 @@ func TestACutOffNodeSeatsNoCallerBeforeASlowTakeover(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var attempts atomic.Int32
-	p.expecting = func() bool { attempts.Add(1); return true }
+	p.expecting = func() time.Duration { attempts.Add(1); return time.Minute }
 	h := p.handset(0, 0)
 	h.call(ctx, 0, "a")
 	h.sendKeys(testCode + "#")

@@ -49,8 +49,8 @@ type Replication struct {
 	Heartbeat func(node store.Place, incarnation int64) time.Time
 	// Leaderless reports whether this node knows no leader of its site's Raft group.
 	Leaderless func() bool
-	// ExpectsTakeover reports whether this node has just lost its site, which may be about to take over a call of that age. It may be nil.
-	ExpectsTakeover func(age time.Duration) bool
+	// TakeoverWithin returns how long a site that this node has just lost may need to take over a call of that age, or 0. It may be nil.
+	TakeoverWithin func(age time.Duration) time.Duration
 	// Holder returns the node that serves a service address, or "".
 	Holder func(netip.Addr) (node string)
 	// Scout returns another node that reaches a server which this one does not, or "". It may be nil.

@@ -2,6 +2,7 @@ package call
 
 import (
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -104,10 +105,13 @@ func (f *Failover) MayHaveMoved() bool {
 	return facts.MayHaveMoved() && facts.Endpoint.Confirmed
 }
 
-// ExpectsTakeover reports whether another node may be about to resume the call from a checkpoint that this one can no longer replace.
-func (f *Failover) ExpectsTakeover() bool {
-	c, expects := f.call, f.call.Node.Replication.ExpectsTakeover
-	return expects != nil && c.Answered() && expects(c.Now().Sub(c.answeredAt)) && !f.forbidden.Load()
+// TakeoverWithin returns the time in which another node may resume the call from a checkpoint that this one can no longer replace, or 0.
+func (f *Failover) TakeoverWithin() time.Duration {
+	c, within := f.call, f.call.Node.Replication.TakeoverWithin
+	if within == nil || !c.Answered() || f.forbidden.Load() {
+		return 0
+	}
+	return within(c.Now().Sub(c.answeredAt))
 }
 
 // perform carries out an effect. It returns the result of one that holds the call, and otherwise nil.

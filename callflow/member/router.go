@@ -140,7 +140,11 @@ func (r *router) attempt() {
 // awaitsFailover reports whether a new caller must wait, because this node is cut off from its site and may lose the call.
 func (r *router) awaitsFailover() bool {
 	f, now := &r.member.call.Failover, r.member.call.Now()
-	return f.ExpectsTakeover() && r.journey.AwaitsTakeover(now) || f.MayHaveMoved() && r.journey.AwaitsProbe(now)
+	// The parties of a two-party call, which may be an emergency call, have no code to lose.
+	if !r.member.Policy().TwoParty && r.journey.AwaitsTakeover(now, f.TakeoverWithin()) {
+		return true
+	}
+	return f.MayHaveMoved() && r.journey.AwaitsProbe(now)
 }
 
 func failureOf(step string, err error) journey.Failure {

@@ -19,7 +19,9 @@ import (
 func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
 		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.group.Leaderless() },
-		ExpectsTakeover: func(age time.Duration) bool { return c.config.Timing.expectsTakeover(c.group.LeaderlessFor(), age) },
+		TakeoverWithin: func(age time.Duration) time.Duration {
+			return c.config.Timing.takeoverWithin(c.group.LeaderlessFor(), age)
+		},
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},

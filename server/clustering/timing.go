@@ -96,8 +96,11 @@ func (t Timing) probes() (every time.Duration, c reach.Config) {
 // takeoverTime is what the other nodes need to elect a leader and to take a node's calls over, once it counts as dead.
 const takeoverTime = 3 * time.Second
 
-// expectsTakeover reports whether the other nodes may be about to take over a call that a node without a leader answered age ago. They
-// do not know a call that is younger than the partition.
-func (t Timing) expectsTakeover(leaderlessFor, age time.Duration) bool {
-	return leaderlessFor > 0 && leaderlessFor < min(age, t.Node+takeoverTime)
+// takeoverWithin returns how long the other nodes may still need to take over a call that a node without a leader answered age ago, or 0.
+// They do not know a call that is younger than the partition.
+func (t Timing) takeoverWithin(leaderlessFor, age time.Duration) time.Duration {
+	if leaderlessFor == 0 || leaderlessFor > age {
+		return 0
+	}
+	return max(0, t.Node+takeoverTime-leaderlessFor)
 }

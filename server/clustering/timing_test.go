@@ -105,19 +105,16 @@ func TestTimingsThatCannotWork(t *testing.T) {
 }
 
 func TestATakeoverIsExpectedAsLongAsTheNodeTimeoutNeeds(t *testing.T) {
-	for name, c := range map[string]struct {
-		nodeTimeout, leaderlessFor, age time.Duration
-		expected                        bool
-	}{
-		"with a leader":                {minNode, 0, time.Minute, false},
-		"just cut off":                 {minNode, 3 * time.Second, time.Minute, true},
-		"a call from after the cut":    {minNode, 3 * time.Second, time.Second, false},
-		"a site without a quorum":      {minNode, 5 * time.Second, time.Minute, false},
-		"the longest timeout":          {maxNode, 12 * time.Second, time.Minute, true},
-		"no quorum, with that timeout": {maxNode, 14 * time.Second, time.Minute, false},
+	for name, c := range map[string]struct{ nodeTimeout, leaderlessFor, age, want time.Duration }{
+		"with a leader":                {minNode, 0, time.Minute, 0},
+		"just cut off":                 {minNode, 3 * time.Second, time.Minute, time.Second},
+		"a call from after the cut":    {minNode, 3 * time.Second, time.Second, 0},
+		"a site without a quorum":      {minNode, 5 * time.Second, time.Minute, 0},
+		"the longest timeout":          {maxNode, 3 * time.Second, time.Minute, 10 * time.Second},
+		"no quorum, with that timeout": {maxNode, 14 * time.Second, time.Minute, 0},
 	} {
-		if got := (Timing{Node: c.nodeTimeout}).expectsTakeover(c.leaderlessFor, c.age); got != c.expected {
-			t.Errorf("%s: %t", name, got)
+		if got := (Timing{Node: c.nodeTimeout}).takeoverWithin(c.leaderlessFor, c.age); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
 		}
 	}
 }

@@ -69,16 +69,17 @@ const (
 type Journey struct {
 	Here store.Place
 
-	setback   setback
-	returns   bool // the caller has lost a conference
-	began     time.Time
-	timedFrom time.Time // the start of the timeout
-	due       time.Time
-	tries     int
-	over      sites.Assignment // the last one found to have ended
-	where     sites.Assignment
-	around    bool // there is no way around the node that is asked
-	probed    bool // see AwaitsProbe
+	setback    setback
+	returns    bool // the caller has lost a conference
+	began      time.Time
+	timedFrom  time.Time // the start of the timeout
+	due        time.Time
+	tries      int
+	over       sites.Assignment // the last one found to have ended
+	where      sites.Assignment
+	around     bool      // there is no way around the node that is asked
+	probed     bool      // see AwaitsProbe
+	takeoverBy time.Time // see AwaitsTakeover
 }
 
 // Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
@@ -148,10 +149,18 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 	return j.Failed(now, Transient, errStillSilent)
 }
 
-// AwaitsTakeover handles the Enter of a new caller whose call is about to fail over. The next node would not know its seat, and would ask
-// for the code again. It reports whether to Wait instead. The join's timeout begins again.
-func (j *Journey) AwaitsTakeover(now time.Time) bool {
-	if j.returns {
+// AwaitsTakeover handles the Enter of a new caller whose call may fail over within a time. The next node would not know its seat, and would
+// ask for the code again. It reports whether to Wait instead. The join's timeout then begins again.
+//
+// The first time counts, because a node whose leader comes and goes would expect a takeover forever.
+func (j *Journey) AwaitsTakeover(now time.Time, within time.Duration) bool {
+	if j.returns || within <= 0 {
+		return false
+	}
+	if j.takeoverBy.IsZero() {
+		j.takeoverBy = now.Add(within)
+	}
+	if !now.Before(j.takeoverBy) {
 		return false
 	}
 	j.timedFrom, j.due = now, now.Add(pause)

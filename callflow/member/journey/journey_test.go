@@ -213,15 +213,18 @@ func TestANewCallerWaitsOnceForItsProbe(t *testing.T) {
 }
 
 func TestANewCallerOutwaitsASlowTakeover(t *testing.T) {
-	if j := begin(t, true).located(here); j.journey.AwaitsTakeover(j.now) {
+	if j := begin(t, true).located(here); j.journey.AwaitsTakeover(j.now, time.Second) {
 		t.Error("a caller who has lost its conference waits")
 	}
 	j := begin(t, false)
 	for range 2 * joinTime / pause {
-		if !j.located(here).journey.AwaitsTakeover(j.now) {
+		if !j.located(here).journey.AwaitsTakeover(j.now, 2*joinTime) {
 			t.Fatal("a new caller does not wait")
 		}
 		j.later(pause)
+	}
+	if j.journey.AwaitsTakeover(j.now, 2*joinTime) {
+		t.Error("it waits on, at a node that loses its leader again and again")
 	}
 	if step := j.journey.Failed(j.now, Transient, errStillSilent); step.Kind != Wait {
 		t.Errorf("its first failure leads to %s", step.Kind)
