@@ -89,7 +89,7 @@ func (p *Port) takeRemote(due time.Duration, lowDelay bool, scratch *session.Scr
 	p.in = scratch.Narrow(maxFrame)
 	n, sound, heard := p.remote.Read(p.in, due, lowDelay)
 	p.rate, p.input.ended = 50*n, n == 0
-	p.input.may = p.mode.Speaks && n > 0
+	p.input.may, p.input.concealed = p.mode.Speaks && n > 0, heard.Concealed
 	p.input.activity = voice.Activity{Sound: sound, Voice: sound && heard.Voice, Level: heard.Level}
 	p.input.aim = unity
 }
@@ -116,5 +116,5 @@ func (p *Port) sendToNodes(sounds bool, to int, scratch *session.Scratch) {
 		gain.scale(loud, frame)
 		frame = loud
 	}
-	p.speaker.Say(frame, p.rate, link.Loudness{Level: p.input.activity.Level, Voice: p.input.activity.Voice})
+	p.speaker.Say(frame, p.rate, link.Loudness{Level: p.input.activity.Level, Voice: p.input.activity.Voice, Concealed: p.input.concealed})
 }

@@ -128,25 +128,15 @@ func TestOnlyTapsAndWiresCostAFilter(t *testing.T) {
 	}
 }
 
-// The sender has used events, so only the filters of taps and wires see its tones. It loses a packet just after each tone has begun.
-func TestTheConcealmentOfATonesStartReachesNoTap(t *testing.T) {
-	l := newRoomLab(t, Config{}, "PCMU", twoWay)
-	l.a.loud, l.b.loud = 0, 0
-	l.run(10)
-	l.press(1, 3)
-	l.run(60)
-	tap, own := &restTap{port: l.b.port}, outputs{}
-	l.nodes[0].mixer.SetTap(tap)
-	l.a.port.SetWire(own)
-	l.a.port.AddSpeechTap(own)
-	l.run(10)
-	l.b.heard = nil
+// sendBrokenTones sends keys as tones, which begin some samples into a frame. The next packet is lost, and the rest is late.
+func (l *bridgeLab) sendBrokenTones(offset int) {
 	for _, key := range "159#" {
 		tone, _ := dtmf.Generate(dtmf.Digit(key), 8000, 100*time.Millisecond, -10)
-		pcm := slices.Concat(make([]int16, 120), tone, make([]int16, 2280))
+		pcm := slices.Concat(make([]int16, offset), tone, make([]int16, 7200-offset))
 		for i := range len(pcm) / 160 {
 			if i == 1 {
 				l.a.seq++
+				l.tick()
 				l.tick()
 				continue
 			}
@@ -156,14 +146,35 @@ func TestTheConcealmentOfATonesStartReachesNoTap(t *testing.T) {
 			})
 		}
 	}
-	if heard := slices.Max(l.b.heard); heard < 5000 {
-		t.Fatalf("the tones are heard at %d, so they have not come to the filters", heard)
-	}
-	for name, peak := range map[string]int16{
-		"the recording": tap.rest, "the caller's stream": slices.Max(own["said"]), "the recognizer": slices.Max(own["speech"]),
-	} {
-		if peak > 100 {
-			t.Errorf("%s has tones at %d", name, peak)
-		}
+}
+
+// The sender has used events, so only the filters of taps and wires see its tones.
+func TestTheConcealmentOfATonesStartReachesNoTap(t *testing.T) {
+	for _, offset := range []int{0, 60, 120} {
+		atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
+			l.a.port.SetRoute(nil)
+			l.b.port.SetRoute(nil)
+			l.a.loud, l.b.loud = 0, 0
+			l.run(10)
+			l.press(1, 3)
+			l.run(60)
+			tap, own := &restTap{port: l.b.port}, outputs{}
+			l.nodes[len(l.nodes)-1].mixer.SetTap(tap)
+			l.a.port.SetWire(own)
+			l.a.port.AddSpeechTap(own)
+			l.run(10)
+			l.b.heard = nil
+			l.sendBrokenTones(offset)
+			if heard := slices.Max(l.b.heard); heard < 5000 {
+				l.Fatalf("the tones are heard at %d, so they have not come to the filters", heard)
+			}
+			for name, peak := range map[string]int16{
+				"the recording": tap.rest, "the caller's stream": slices.Max(own["said"]), "the recognizer": slices.Max(own["speech"]),
+			} {
+				if peak > 100 {
+					l.Errorf("%s has tones at %d, which begin %d samples into a frame", name, peak, offset)
+				}
+			}
+		})
 	}
 }

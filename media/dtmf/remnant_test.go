@@ -56,7 +56,7 @@ func TestAToneWithLateOrLostPacketsIsNotHeard(t *testing.T) {
 	}
 	for _, digit := range digitsByCode {
 		tone, _ := Generate(Digit(digit), sampleRate, 100*time.Millisecond, -10)
-		for _, offset := range []int{0, 6, 9, 13, 14, 17} {
+		for _, offset := range []int{0, 4, 6, 9, 13, 14, 15, 17} {
 			pcm := make([]int16, 600*ms)
 			copy(pcm[(20*first+offset)*ms:], tone)
 			for _, g := range gaps {

@@ -98,7 +98,7 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 				break
 			}
 			coded = true
-			s.datagram = line.send(s.datagram[:0], s.header(c, begins), s.content)
+			s.datagram = line.send(s.datagram[:0], s.header(c, begins, l.Concealed), s.content)
 		}
 	}
 }
@@ -106,8 +106,15 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 // marker is set in the second octet of the header when a talkspurt begins.
 const marker = 1 << 7
 
-func (s *Speaker) header(c coding, begins bool) (b [headerLength]byte) {
+// concealed is set in the first octet for Loudness.Concealed. It is RTP's extension bit, which no release has another use for. In a capture,
+// the upper half of the datagram's counter reads as an empty extension.
+const concealed = 1 << 4
+
+func (s *Speaker) header(c coding, begins, madeUp bool) (b [headerLength]byte) {
 	b[0], b[1] = 2<<6, byte(c)
+	if madeUp {
+		b[0] |= concealed
+	}
 	if begins {
 		b[1] |= marker
 	}

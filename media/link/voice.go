@@ -15,6 +15,8 @@ import (
 type Loudness struct {
 	Level float32 // dBFS, as received from the caller's phone
 	Voice bool    // the frame is speech
+	// Concealed is set if a jitter buffer has made the frame up, at the speaker's node or at the receiver's.
+	Concealed bool
 }
 
 // octet encodes the loudness as in RFC 6464.
@@ -47,6 +49,7 @@ type Voice struct {
 	buffer   *playout.Buffer // nil while silent
 	schedule schedule
 	loudness Loudness
+	madeUp   [64]bool      // by sequence number: the speaker's node has concealed that frame
 	heard    time.Duration // when its last datagram came
 	meter    quality.Meter
 	rated    quality.Counts // of the buffer, when it was last rated
@@ -105,6 +108,7 @@ func (v *Voice) push(header, content []byte, now time.Duration) (begins bool) {
 	}
 	v.schedule.arrive(stamp, first, now, &v.from.jitter)
 	v.heard, v.loudness = now, loudnessOf(content[0])
+	v.madeUp[int(sequence)%len(v.madeUp)] = header[0]&concealed != 0
 	v.buffer.Push(sequence, stamp, content[1:], now)
 	v.rate(ratedPackets)
 	return begins
@@ -139,5 +143,7 @@ func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, soun
 		v.buffer.Unschedule()
 	}
 	n = v.coding.rate() / 50
-	return n, v.buffer.Read(pcm[:n]) != playout.Silence, v.loudness
+	status, l := v.buffer.Read(pcm[:n]), v.loudness
+	l.Concealed = status == playout.Concealed || status == playout.Voice && v.madeUp[int(v.buffer.Played())%len(v.madeUp)]
+	return n, status != playout.Silence, l
 }

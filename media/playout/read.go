@@ -49,6 +49,9 @@ func (b *Buffer) Peek() []byte {
 	return nil
 }
 
+// Played returns the sequence number of the last packet that was decoded.
+func (b *Buffer) Played() uint16 { return uint16(b.played) }
+
 // latency is the delay: how long a packet of the base transit waits.
 func (b *Buffer) latency() int64 {
 	if !b.started || !b.delay.based {
