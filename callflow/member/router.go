@@ -100,7 +100,7 @@ func (r *router) attempt() {
 			around, err := r.bypass(step.Where)
 			step = r.journey.Found(c.Now(), around, err)
 		case journey.Enter:
-			if r.awaitsFailover() {
+			if r.journey.AwaitsFailover(c.Now(), r.doubt()) {
 				return
 			}
 			var err error
@@ -137,14 +137,14 @@ func (r *router) attempt() {
 	}
 }
 
-// awaitsFailover reports whether a new caller must wait, because this node is cut off from its site and may lose the call.
-func (r *router) awaitsFailover() bool {
-	f, now := &r.member.call.Failover, r.member.call.Now()
-	// The parties of a two-party call, which may be an emergency call, have no code to lose.
-	if !r.member.Policy().TwoParty && r.journey.AwaitsTakeover(now, f.TakeoverWithin()) {
-		return true
+// doubt tells whether another node may take the call over before the caller is seated.
+func (r *router) doubt() journey.Doubt {
+	f := &r.member.call.Failover
+	d := journey.Doubt{Silent: f.MayHaveMoved()}
+	if !r.member.Policy().TwoParty { // such a call has no code to lose, and may be an emergency call
+		d.TakeoverWithin = f.TakeoverWithin()
 	}
-	return f.MayHaveMoved() && r.journey.AwaitsProbe(now)
+	return d
 }
 
 func failureOf(step string, err error) journey.Failure {

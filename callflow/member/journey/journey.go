@@ -78,8 +78,8 @@ type Journey struct {
 	over       sites.Assignment // the last one found to have ended
 	where      sites.Assignment
 	around     bool      // there is no way around the node that is asked
-	probed     bool      // see AwaitsProbe
-	takeoverBy time.Time // see AwaitsTakeover
+	probed     bool      // see AwaitsFailover
+	takeoverBy time.Time // likewise
 }
 
 // Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
@@ -149,31 +149,33 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 	return j.Failed(now, Transient, errStillSilent)
 }
 
-// AwaitsTakeover handles the Enter of a new caller whose call may fail over within a time. The next node would not know its seat, and would
-// ask for the code again. It reports whether to Wait instead. The join's timeout then begins again.
-//
-// The first time counts, because a node whose leader comes and goes would expect a takeover forever.
-func (j *Journey) AwaitsTakeover(now time.Time, within time.Duration) bool {
-	if j.returns || within <= 0 {
-		return false
-	}
-	if j.takeoverBy.IsZero() {
-		j.takeoverBy = now.Add(within)
-	}
-	if !now.Before(j.takeoverBy) {
-		return false
-	}
-	j.timedFrom, j.due = now, now.Add(pause)
-	return true
+// Doubt describes a node that is cut off from its site, whose other nodes may take the caller's call over.
+type Doubt struct {
+	// TakeoverWithin is how long they may still need for that, or 0.
+	TakeoverWithin time.Duration
+	// Silent is set if the caller's RTP has stopped, so that they may have done it already.
+	Silent bool
 }
 
-// AwaitsProbe handles the Enter of a new caller who may have failed over while this node looked for its conference. It reports
-// whether to Wait instead. That happens once, because an endpoint that stays silent may still be here.
-func (j *Journey) AwaitsProbe(now time.Time) bool {
-	if j.returns || j.probed {
+// AwaitsFailover handles the Enter of a new caller. The next node would not know its seat, and would ask for the code again. So it reports
+// whether to Wait until the doubt is settled. The join's timeout then begins again.
+//
+// Each kind of doubt counts once, because a leader may come and go forever, and an endpoint that stays silent may still be here.
+func (j *Journey) AwaitsFailover(now time.Time, d Doubt) bool {
+	if j.takeoverBy.IsZero() && d.TakeoverWithin > 0 {
+		j.takeoverBy = now.Add(d.TakeoverWithin)
+	}
+	switch {
+	case j.returns:
+		return false
+	case d.TakeoverWithin > 0 && now.Before(j.takeoverBy):
+		j.due = now.Add(pause)
+	case d.Silent && !j.probed:
+		j.probed, j.due = true, now.Add(probeTime)
+	default:
 		return false
 	}
-	j.probed, j.due = true, now.Add(probeTime)
+	j.timedFrom = now
 	return true
 }
 

@@ -198,32 +198,32 @@ func TestInterruptionsAddUpOnlyWithoutAudio(t *testing.T) {
 }
 
 func TestANewCallerWaitsOnceForItsProbe(t *testing.T) {
-	if j := begin(t, true).located(here); j.journey.AwaitsProbe(j.now) {
+	if j := begin(t, true).located(here); j.journey.AwaitsFailover(j.now, Doubt{Silent: true}) {
 		t.Error("a caller who has lost its conference waits")
 	}
 	j := begin(t, false).located(here)
-	if !j.journey.AwaitsProbe(j.now) {
+	if !j.journey.AwaitsFailover(j.now, Doubt{Silent: true}) {
 		t.Fatal("a new caller does not wait")
 	}
 	j.later(probeTime/2).want(Wait, store.Place{})
 	j.later(probeTime/2).located(here).want(Enter, here)
-	if j.journey.AwaitsProbe(j.now) {
+	if j.journey.AwaitsFailover(j.now, Doubt{Silent: true}) {
 		t.Error("it waits again")
 	}
 }
 
 func TestANewCallerOutwaitsASlowTakeover(t *testing.T) {
-	if j := begin(t, true).located(here); j.journey.AwaitsTakeover(j.now, time.Second) {
+	if j := begin(t, true).located(here); j.journey.AwaitsFailover(j.now, Doubt{TakeoverWithin: time.Second}) {
 		t.Error("a caller who has lost its conference waits")
 	}
 	j := begin(t, false)
 	for range 2 * joinTime / pause {
-		if !j.located(here).journey.AwaitsTakeover(j.now, 2*joinTime) {
+		if !j.located(here).journey.AwaitsFailover(j.now, Doubt{TakeoverWithin: 2 * joinTime}) {
 			t.Fatal("a new caller does not wait")
 		}
 		j.later(pause)
 	}
-	if j.journey.AwaitsTakeover(j.now, 2*joinTime) {
+	if j.journey.AwaitsFailover(j.now, Doubt{TakeoverWithin: 2 * joinTime}) {
 		t.Error("it waits on, at a node that loses its leader again and again")
 	}
 	if step := j.journey.Failed(j.now, Transient, errStillSilent); step.Kind != Wait {
