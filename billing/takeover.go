@@ -36,11 +36,13 @@ func (s *Stay) State(now time.Time) StayState {
 // Disown ends the stay at this node after its call has failed over to another. The new owner may not know a stay that began just
 // before a partition of the site, and then nobody else would end it.
 //
-// The xDR has no charge, because the caller has been at the other node since. It is provisional: the xDR of a node that does know
-// the stay replaces it. An external billing system gets no record, because the session may continue.
-func (s *Stay) Disown() store.XDR {
-	now := s.service.clock.Now()
-	x := s.recordOf(ending.Decide(ending.Evidence{At: now, Owner: ending.Successor, Stay: ending.Stay{Began: s.meter.start}}))
+// The xDR is provisional: the xDR of a node that does know the stay replaces it. It has a charge only if e.SilentSince shows that the caller
+// was served here. An external billing system gets no record, because the session may continue.
+func (s *Stay) Disown(e ending.Evidence) store.XDR {
+	now, service := s.service.clock.Now(), s.Participant.Rate.Service
+	e.At, e.Owner, e.Stay.Began, e.Stay.PaidUntil = now, ending.Successor, s.meter.start, s.meter.Limit()
+	e.Stay.VoiceCall = service != store.ServiceConferencing && !service.Extra()
+	x := s.recordOf(ending.Decide(e))
 	x.RecordedAt = micros(now)
 	s.HandedOver()
 	if !s.unpaid {

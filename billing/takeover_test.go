@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -116,7 +117,7 @@ func TestLostStay(t *testing.T) {
 			if c.known && !c.late {
 				take()
 			}
-			s.Disown()
+			s.Disown(ending.Evidence{})
 			w.stop()
 			if c.late {
 				take()
@@ -140,7 +141,14 @@ func TestLostStay(t *testing.T) {
 // A stay's voice call is charged even if the first report lacks its duration, as do those of recovery and of the node that lost the call.
 func TestTheVoiceCallOfALostStay(t *testing.T) {
 	for name, first := range map[string]func(*world, *Stay){
-		"disowned": func(w *world, s *Stay) { s.Disown(); w.stop() },
+		"disowned": func(w *world, s *Stay) { s.Disown(ending.Evidence{}); w.stop() },
+		"disowned with a charge": func(w *world, s *Stay) {
+			w.clock.Advance(30 * time.Second)
+			if x := s.Disown(ending.Evidence{SilentSince: w.clock.Now()}); x.Amount == 0 || x.Leg.Amount != 0 {
+				w.t.Errorf("the old node charges %s, and %s for the voice call", x.Amount, x.Leg.Amount)
+			}
+			w.stop()
+		},
 		"recovered": func(w *world, _ *Stay) {
 			w.flaky.unavailable.Store(true)
 			w.stop()

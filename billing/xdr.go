@@ -20,6 +20,9 @@ func recordOf(p store.Participant, roomName string, v ending.Verdict, logger hcl
 	switch {
 	case v.Charge == ending.Rated:
 		x = record(p, roomName, v.End, v.Cause, logger)
+	case v.Charge == ending.StayOnly:
+		x = record(p, roomName, v.End, v.Cause, logger)
+		x.Leg = zeroRecord(p, roomName, v.End, v.Cause).Leg
 	case v.Charge == ending.VoiceCallOnly && !p.Leg.IsZero():
 		if p.JoinedAt.Before(p.Leg.Since) {
 			p.JoinedAt = p.Leg.Since

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -359,6 +360,31 @@ func TestACutOffNodeSeatsNoCallerBeforeASlowTakeover(t *testing.T) {
 	if n := p.seated.Load(); n != 0 {
 		t.Errorf("the old node has asked for %d seats", n)
 	}
+	h.hangUp(ctx)
+	p.nothingLeft()
+}
+
+// The site regains its quorum long after the caller has got in at a node that is cut off.
+func TestAStayThatALateTakeoverEndsIsCharged(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	h := p.handset(0, 0)
+	h.call(ctx, 0, "a")
+	p.eventually("it is kept", func() bool { _, ok := p.kept(); return ok })
+	beforeTheCut := p.states()
+	p.unled.Store(true)
+	h.sendKeys(testCode + "#")
+	p.entered("a", 1)
+	seated := time.Now()
+	p.eventually("it has talked for a while", func() bool { return time.Since(seated) > 2*ending.MinOutage })
+	p.takeThese(ctx, "c", beforeTheCut)
+	p.eventually("the old node has settled", func() bool { return len(p.xdrs()) == 1 })
+	if x := p.xdrs()[0]; x.Amount == 0 || x.Duration < ending.MinOutage || x.Cause != store.CauseMoved || !x.Provisional {
+		t.Errorf("%+v", x)
+	}
+	p.unled.Store(false)
 	h.hangUp(ctx)
 	p.nothingLeft()
 }

@@ -33,6 +33,8 @@ const (
 	Rated Charge = iota
 	// VoiceCallOnly charges only that voice call, because the caller had gone before the stay began.
 	VoiceCallOnly
+	// StayOnly leaves that voice call to the node that has taken the call over.
+	StayOnly
 	// Free charges nothing.
 	Free
 	// NeverBegun charges nothing either, and the record begins at its end.
@@ -72,7 +74,7 @@ func Decide(e Evidence) Verdict {
 	switch {
 	case e.Owner == Lost || e.Inherited:
 		v.Rule = RuleLastAlive
-	case e.Owner == Successor:
+	case e.Owner == Successor && !e.servedBeforeTakeover():
 		v.endBy(e.Stay.Began, RuleTakenOver)
 	}
 	v.endBy(e.SilentSince, RuleSilence)
@@ -89,7 +91,15 @@ func Decide(e Evidence) Verdict {
 	}
 	v.endBy(e.Stay.LastUsed, RuleLastUse)
 	v.endBy(e.Stay.PaidUntil, RuleReservation) // the node has released the caller late, or would have released it then
+	if e.Owner == Successor {
+		v.Charge = StayOnly
+	}
 	return v
+}
+
+// servedBeforeTakeover reports whether the caller has had a part of the stay that the successor charges only if it knows the stay.
+func (e Evidence) servedBeforeTakeover() bool {
+	return !e.Stay.VoiceCall && e.SilentSince.Sub(e.Stay.Began) >= MinOutage && !e.stalledAt(e.Stay.Began)
 }
 
 // endBy moves the end back to a time, if that was observed and is earlier.
@@ -154,8 +164,7 @@ func (e Evidence) cause(inOutage bool) store.ReleaseCause {
 func (e Evidence) exemption() (Charge, Rule) {
 	primary := !e.Stay.Secondary
 	switch {
-	case e.Owner == Successor:
-		// The successor charges the whole stay. If it does not know the stay, the caller has been there since before it began.
+	case e.Owner == Successor && !e.servedBeforeTakeover():
 		return Free, RuleTakenOver
 	case primary && e.Unanswered:
 		return NeverBegun, RuleUnanswered

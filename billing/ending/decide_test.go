@@ -86,6 +86,14 @@ var cases = []struct {
 		Verdict{at(8), hangup, VoiceCallOnly, final, RuleBegunInStall}},
 	{"another node has the call", func(e *Evidence) { e.Owner = Successor },
 		Verdict{at(10), store.CauseMoved, Free, provisional, RuleTakenOver}},
+	{"it has taken the caller out of the room", func(e *Evidence) { e.Owner, e.SilentSince = Successor, at(70) },
+		Verdict{at(70), store.CauseMoved, StayOnly, provisional, RuleSilence}},
+	{"it has come as the caller got in", func(e *Evidence) { e.Owner, e.SilentSince = Successor, at(11) },
+		Verdict{at(10), store.CauseMoved, Free, provisional, RuleTakenOver}},
+	{"it has taken a voice call", func(e *Evidence) { e.Owner, e.SilentSince, e.Stay.VoiceCall = Successor, at(70), true },
+		Verdict{at(10), store.CauseMoved, Free, provisional, RuleTakenOver}},
+	{"it has taken the call in a stall", func(e *Evidence) { e.Owner, e.SilentSince, e.LastStall = Successor, at(99), Stall{at(40), at(99)} },
+		Verdict{at(40), store.CauseMoved, StayOnly, provisional, RuleStall}},
 	{"the node fails", func(e *Evidence) { e.Owner = Lost },
 		Verdict{at(100), nodeFailure, Rated, provisional, RuleLastAlive}},
 	{"it fails while it releases the call", func(e *Evidence) { e.Inherited, e.Cause = true, store.CauseFunds },
@@ -143,7 +151,7 @@ func TestNoEvidenceIsOverruled(t *testing.T) {
 		}
 		v := Decide(e)
 		limits := []time.Time{e.At, e.SilentSince, e.StalledSince, e.pageGone(), e.MissedAt, e.Outage.Since}
-		if v.Charge == Rated {
+		if v.Charge == Rated || v.Charge == StayOnly {
 			limits = append(limits, e.Stay.PaidUntil, e.Stay.LastUsed)
 		}
 		for _, limit := range limits {
@@ -151,8 +159,11 @@ func TestNoEvidenceIsOverruled(t *testing.T) {
 				t.Fatalf("%+v ends after %v", v, limit)
 			}
 		}
-		if free := v.Charge == Free || v.Charge == NeverBegun; !free && (e.NoMedia || e.Stay.Unused || e.Owner == Successor) {
+		if free := v.Charge == Free || v.Charge == NeverBegun; !free && (e.NoMedia || e.Stay.Unused) {
 			t.Fatalf("%+v is charged", v)
+		}
+		if e.Owner == Successor && (v.Charge == Rated || v.Charge == VoiceCallOnly || v.Charge == StayOnly && e.Stay.VoiceCall) {
+			t.Fatalf("%+v charges the voice call, which the successor does too", v)
 		}
 	})
 }

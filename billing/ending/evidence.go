@@ -26,7 +26,7 @@ type Evidence struct {
 	NoMedia bool
 
 	// SilentSince is when the endpoint was last heard, if its media has timed out or its dialog has failed. For a caller
-	// who gets no audio for lack of an ACK, it is at the latest when that began.
+	// who gets no audio for lack of an ACK, it is at the latest when that began. With Successor, it is when the endpoint has left this node.
 	SilentSince time.Time
 	// StalledSince is the beginning of a stall of the node, unless the endpoint has shown since that the call goes on.
 	StalledSince time.Time
@@ -77,6 +77,8 @@ type Stay struct {
 	Unfunded  bool
 	// Secondary is set for the time in an ad-hoc conference, and for an extra service such as video. They do not depend on the answer.
 	Secondary bool
+	// VoiceCall is set if the stay is for the call itself, which every node charges from the answer.
+	VoiceCall bool
 	// Unused is set if the conference has not admitted the caller, or if an extra service was never delivered.
 	Unused bool
 	// LastUsed is when an extra service was last delivered.

@@ -55,10 +55,14 @@ func (ch *Charge) EndExtra(service store.Service, cause store.ReleaseCause) {
 	}
 }
 
+func (e *Extra) evidence() ending.Stay {
+	return ending.Stay{Secondary: true, Unused: e.used.IsZero(), LastUsed: e.used}
+}
+
 func (ch *Charge) settleExtra(service store.Service, e ending.Evidence) {
 	extra := ch.extras[service]
 	extra.Stay.Participant.ConferenceID = extra.conference // for the usage record only
-	e.Stay = ending.Stay{Secondary: true, Unused: extra.used.IsZero(), LastUsed: extra.used}
+	e.Stay, ch.hasSettled = extra.evidence(), true
 	x, rule := extra.Stay.End(e, nil)
 	delete(ch.extras, service)
 	ch.call.Step(string(service), "ended", charged(x, rule))

@@ -105,7 +105,7 @@ func (f *Failover) MayHaveMoved() bool {
 	return facts.MayHaveMoved() && facts.Endpoint.Confirmed
 }
 
-// TakeoverWithin returns the time in which another node may resume the call from a checkpoint that this one can no longer replace, or 0.
+// TakeoverWithin returns the time in which another node may resume the call from its last replicated checkpoint, or 0.
 func (f *Failover) TakeoverWithin() time.Duration {
 	c, within := f.call, f.call.Node.Replication.TakeoverWithin
 	if within == nil || !c.Answered() || f.forbidden.Load() {
@@ -174,9 +174,7 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 func (f *Failover) drop(d ownership.Drop) {
 	c := f.call
 	if d.Kind == ownership.TakenAway {
-		for stay := range c.Charge.stays {
-			stay.Disown()
-		}
+		c.Charge.disown()
 	}
 	if d.Kind == ownership.HandedOver || d.Kind == ownership.TakenAway && c.Answered() && !c.Peer().Internal {
 		c.Node.Outcomes.departed(d.Kind == ownership.HandedOver)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -49,7 +50,7 @@ func (c *Call) hangUp() {
 func (c *Call) Abort() {
 	c.withdrawActivity()
 	if stay := c.Charge.Stay; stay != nil && c.Failover.over.Load() { // the node that has ended the call has settled it
-		_ = c.Contain(func() { stay.Disown() })
+		_ = c.Contain(func() { stay.Disown(ending.Evidence{}) })
 	} else if stay != nil {
 		_ = c.Contain(func() { stay.Unanswered(c.Now(), c.Row.Cause) })
 	}

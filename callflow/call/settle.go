@@ -102,6 +102,7 @@ func (ch *Charge) settleConferencing(e ending.Evidence) {
 
 func (ch *Charge) settled(x store.XDR, rule ending.Rule) {
 	c := ch.call
+	ch.hasSettled = true
 	c.Step("settle", OK, charged(x, rule))
 	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", store.TotalOf(x))
 }
