@@ -34,10 +34,11 @@ func (w *world) cutsOffPrimary(f fault) bool {
 	return !strings.Contains(f.Text, ", only ") && (f.parts(w.primaryAt(f.from)) || f.parts(w.primaryAt(f.to)))
 }
 
-// failingOver reports whether nodes may have been without a database because of a promotion or a restore.
+// failingOver reports whether nodes may have been without a database because of a promotion or a restore. A node does not use
+// the database until its replay is complete.
 func (w *world) failingOver(s span) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
-		return f.goesBack() && s.from.Before(f.to.Add(w.budgets.Return)) && s.to.After(f.from)
+		return f.goesBack() && s.from.Before(f.to.Add(w.budgets.Replay)) && s.to.After(f.from)
 	})
 }
 

@@ -54,6 +54,8 @@ func TestLoad(t *testing.T) {
 		{"a refusing database excuses", []change{offline, refused, fault("database, refuse", 45, 55)}, ""},
 		{"an earlier cut does not", []change{offline, fault("cut a db", 5, 15, "a", "db")}, usedCredit},
 		{"a later cut does not", []change{offline, fault("cut a db", 60, 65, "a", "db")}, usedCredit},
+		{"the replay after a restore does", []change{offline, fault("restore", 5, 6)}, ""},
+		{"a replay that is late does not", []change{offline, fault("restore", -15, -14)}, usedCredit},
 		{"delay does not", []change{offline, fault("impair a db, delay 150ms", 0, 100, "a", "db")}, usedCredit},
 		{"a cut at the end gives records time", []change{storedAt(at(135)), fault("cut a db", 90, 100, "a", "db")}, ""},
 		{"but they must come", []change{storedAt(time.Time{}), fault("cut a db", 45, 100, "a", "db")}, lacked},
