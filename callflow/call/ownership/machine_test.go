@@ -70,6 +70,27 @@ func TestARingingCallOfALostNodeWaitsForIt(t *testing.T) {
 	s.on(Confirmed{}, Gone, Drop{Kind: Withdrawn})
 }
 
+func TestACallerWhoHangsUpInATakeoverIsNotWaitedFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		address Address
+		bye     bool
+		want    Effect
+	}{
+		"it may only refuse this node":      {want: Wait{}},
+		"its service address is not here":   {address: Address{Used: true, Missing: true}, want: Wait{}},
+		"its service address has come here": {address: Address{Used: true}, want: Confirm{}},
+		"its BYE has come here":             {bye: true, want: Confirm{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := ringingCall(t)
+			s.Predecessor.Alive, s.Address = true, c.address
+			s.on(Restored{Timeout: RecoveryTimeout}, Taking, Attempt{Until: t0.Add(attemptTimeout)})
+			s.Endpoint.HungUp = c.bye
+			s.on(Attempted{Response: NoSuchCall}, Taking, c.want)
+		})
+	}
+}
+
 func TestACallerWhoMayHaveMissedTheAnswerIsRejected(t *testing.T) {
 	s := ringingCall(t)
 	s.on(Restored{Unanswered: true, Timeout: RecoveryTimeout}, Taking, Attempt{Until: t0.Add(attemptTimeout)})

@@ -81,8 +81,8 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 		}
 		t.Unanswered, t.endedAt = false, f.Now
 		return []Effect{RejectInvite{}, Wait{}}
-	case t.response == NoSuchCall: // some endpoints say that to any server but their own, which must then keep the call
-		return m.waitIf(f, !t.Migrating && f.Predecessor.Alive && f.Now.Sub(t.endedAt) < reclaimTime)
+	case t.response == NoSuchCall:
+		return m.waitIf(f, t.mayBeRefusedAsAStranger(f) && f.Now.Sub(t.endedAt) < reclaimTime)
 	case f.Now.Sub(t.sentAt) < attemptPause && !newRoute:
 		return []Effect{Wait{}}
 	case took >= t.Timeout || t.Migrating && t.outranked >= maxOutranked:
@@ -91,6 +91,13 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 	far := t.passesLoser(f)
 	t.sentAt, t.leapt = f.Now, t.leapt || far
 	return []Effect{Attempt{Until: earliest(f.Now.Add(attemptTimeout), t.began.Add(t.Timeout)), Far: far}}
+}
+
+// mayBeRefusedAsAStranger reports whether the old node may keep a call that the endpoint has denied. Some endpoints deny it to any server
+// but their own. The node that serves the call's service address is their own.
+func (t *takeover) mayBeRefusedAsAStranger(f Facts) bool {
+	hasAddress := f.Address.Used && !f.Address.Missing
+	return !t.Migrating && f.Predecessor.Alive && !hasAddress && !f.Endpoint.HungUp
 }
 
 // passesLoser reports whether the endpoint follows a node that does not have the call, such as one of a migration that was withdrawn.
