@@ -73,6 +73,21 @@ func TestStatusesOfAPlacedCall(t *testing.T) {
 	})
 }
 
+func TestAPlacedCallThatIsEndedWhileItRingsHasNotFailed(t *testing.T) {
+	for _, app := range []store.Program{{}, jambonzApp} {
+		for _, status := range []int{0, 487} { // the response to the CANCEL may be missing
+			synctest.Test(t, func(t *testing.T) {
+				n := newTestNode(t, nil)
+				app.StatusURL = "http://app.test/status"
+				p := NewPlaced(n.config, app, State{}, callinfo.Call{Direction: "out"})
+				p.Responded("out", callinfo.Response{Status: 180})
+				p.Conclude("out", store.Ending{Cause: store.CauseProgram, Status: status})()
+				n.notifications.check(t, "0s out trying 100\n0s out ringing 180\n0s out no-answer 487 *", false)
+			})
+		}
+	}
+}
+
 func payload(t *testing.T, n *testNode, nth int) (data object) {
 	t.Helper()
 	if err := json.Unmarshal(n.app.request(nth).body, &data); err != nil {

@@ -78,7 +78,8 @@ func statusOf(c callinfo.Call) string {
 		return cmp.Or(map[int]string{486: "busy", 600: "busy", 487: "no-answer"}[c.SIPStatus], "failed")
 	case c.Cause == store.CauseBusy || c.Cause == store.CauseDeclined:
 		return "busy"
-	case c.Cause == store.CauseNoAnswer || c.Cause == store.CauseCancelled || c.Cause == store.CauseHangup:
+	case c.Cause == store.CauseNoAnswer || c.Cause == store.CauseCancelled || c.Cause == store.CauseHangup,
+		c.Cause == store.CauseProgram && c.SIPStatus == 487: // the API has ended it while it rang
 		return "no-answer"
 	}
 	return "failed"
