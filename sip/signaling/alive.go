@@ -33,7 +33,7 @@ var ErrUnordered = errors.New("the peer accepts requests out of order")
 
 // CheckRank sends OPTIONS with a CSeq above floor. It returns ErrOvertaken, nil for a 2xx, or another error.
 func (d *Dialog) CheckRank(ctx context.Context, floor uint32) error {
-	before := d.raiseCSeq(floor)
+	before := d.raiseCSeq(max(floor, 1)) // CheckOrder needs a lower one
 	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
 	if err == nil && d.uac.outranked(res.status, before) {
 		return ErrOvertaken
@@ -41,13 +41,9 @@ func (d *Dialog) CheckRank(ctx context.Context, floor uint32) error {
 	return failureOf(res, err)
 }
 
-// CheckOrder sends OPTIONS with a CSeq below that of the last request, which the peer must have had. It returns ErrUnordered for a 2xx.
+// CheckOrder follows a CheckRank that the peer has accepted, and sends OPTIONS with a lower CSeq. It returns ErrUnordered for a 2xx.
 func (d *Dialog) CheckOrder(ctx context.Context) error {
-	last := d.State().LocalCSeq
-	if last < 2 { // there is no lower one yet
-		return nil
-	}
-	res, err := d.uac.exchangeOnce(ctx, "OPTIONS", last-1, []Header{acceptHeader}, Header{})
+	res, err := d.uac.exchangeOnce(ctx, "OPTIONS", d.State().LocalCSeq-1, []Header{acceptHeader}, Header{})
 	if err == nil && res.status < 300 {
 		return ErrUnordered
 	}

@@ -3,6 +3,7 @@ package signaling
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 )
 
@@ -75,19 +76,24 @@ func TestOnlyAnotherEndpointOvertakesADialog(t *testing.T) {
 }
 
 func TestAPeerThatIgnoresTheCSeqIsFound(t *testing.T) {
-	for status, want := range map[int]error{200: ErrUnordered, 500: nil} {
+	for _, c := range []struct {
+		floor, rank uint32
+		status      int
+		want        error
+	}{{100, 101, 200, ErrUnordered}, {100, 101, 500, nil}, {0, 2, 200, ErrUnordered}} {
 		h := newAnswering()
 		p := newPeer(t, address0(serve(t, Config{}, h), "udp"))
 		p.call()
 		d, result := wait(t, h.dialogs, "the dialog"), make(chan error, 1)
-		go func() { result <- errors.Join(d.CheckRank(t.Context(), 100), d.CheckOrder(t.Context())) }()
+		go func() { result <- errors.Join(d.CheckRank(t.Context(), c.floor), d.CheckOrder(t.Context())) }()
 		m := p.expectRequest("OPTIONS")
-		for ; m.get("cseq") == "101 OPTIONS"; m = p.expectRequest("OPTIONS") {
+		for ; m.get("cseq") == fmt.Sprint(c.rank, " OPTIONS"); m = p.expectRequest("OPTIONS") {
 			p.respond(m, 200, "")
 		}
-		p.respond(m, status, "")
-		if err := wait(t, result, "the result"); !errors.Is(err, want) || m.get("cseq") != "100 OPTIONS" || d.State().LocalCSeq != 101 {
-			t.Errorf("%d to %s gives %v, and the next CSeq follows %d", status, m.get("cseq"), err, d.State().LocalCSeq)
+		p.respond(m, c.status, "")
+		err := wait(t, result, "the result")
+		if !errors.Is(err, c.want) || m.get("cseq") != fmt.Sprint(c.rank-1, " OPTIONS") || d.State().LocalCSeq != c.rank {
+			t.Errorf("%d to %s gives %v, and the next CSeq follows %d", c.status, m.get("cseq"), err, d.State().LocalCSeq)
 		}
 	}
 }
