@@ -61,6 +61,10 @@ func introduce(p *progress, d *directory, plan lab.Plan, has provisioned, delay 
 	_ = t.Flush() // a write error cannot be reported anywhere
 	here := d.flag()
 	first, last := has.Rooms[0], has.Rooms[len(has.Rooms)-1]
+	cutFrom := last.Home
+	if cutFrom == first.Home {
+		cutFrom = databaseSite
+	}
 	fmt.Fprintf(p.out, `
 The database is at %s, %v from each site; the delay between sites is the same.
 The access number is %s, the API's token %s
@@ -70,7 +74,7 @@ Call a room from two sites, each in its own terminal, and watch:
   conclave lab call%[5]s --site %[8]s --code %[7]s
   conclave lab status%[5]s --watch
 Then inject a fault, and repair it:
-  conclave lab cut%[5]s %[6]s %[8]s
+  conclave lab cut%[5]s %[6]s %[9]s
   conclave lab heal%[5]s
   conclave lab kill%[5]s %[6]s-1
   conclave lab start%[5]s %[6]s-1
@@ -78,5 +82,5 @@ Run other conclave commands, with the API's address and token set:
   conclave lab exec%[5]s %[6]s -- conclave conferences list
 Remove the lab:
   conclave lab down%[5]s
-`, databaseSite, delay, has.Number, has.Token, here, first.Home, first.Code, last.Home)
+`, databaseSite, delay, has.Number, has.Token, here, first.Home, first.Code, last.Home, cutFrom)
 }
