@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/billing/ending"
+	billingending "github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -66,7 +66,7 @@ func (r *run) haunt(s *billing.Stay, p *parting) {
 			// It is not settled for lack of money: that record may come before the other node's, and count.
 			r.do(func() { end = r.tick(s) })
 		case <-p.ends:
-			r.do(func() { s.Disown(ending.Evidence{}) })
+			r.do(func() { s.Disown(billingending.Evidence{}) })
 			return
 		case <-r.dead:
 			return
