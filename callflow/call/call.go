@@ -79,12 +79,20 @@ func (c *Call) Attach(p Part) {
 	}
 }
 
-// Find returns the call's part of a type. Any goroutine may call it.
+// Find returns the call's part of a type, but never its App. Any goroutine may call it.
 func Find[T Part](c *Call) (part T, found bool) {
 	for _, p := range *c.parts.Load() {
 		if part, found = p.(T); found {
 			break
 		}
+	}
+	return part, found
+}
+
+// FindInTurn is Find for a type that the App may have too. Only the call's turn may call it.
+func FindInTurn[T Part](c *Call) (part T, found bool) {
+	if part, found = Find[T](c); !found {
+		part, found = c.app.(T)
 	}
 	return part, found
 }

@@ -11,7 +11,7 @@ import (
 // callerTime is how long a callee who has answered waits for a caller whose focus has failed, or whose site is back.
 const callerTime = 4 * time.Second
 
-// Claimant is the part of a call that may have answered for a queued or parked caller.
+// Claimant is the part or the application of a call that may have answered for a queued or parked caller.
 type Claimant interface {
 	call.Part
 	// Reclaim reports whether that caller still waits, and its bridge has a seat for this call again.
@@ -60,7 +60,7 @@ func (w *calleeWait) isLate() bool { return !w.partedAt.IsZero() }
 
 // reclaims renews a claim that has expired during a partition, and reports whether it could.
 func (w *calleeWait) reclaims(m *Member) bool {
-	claimant, is := call.Find[Claimant](m.call)
+	claimant, is := call.FindInTurn[Claimant](m.call)
 	return is && w.isLate() && claimant.Reclaim()
 }
 
