@@ -53,6 +53,10 @@ func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	defer c.applyLimit(len(ballast))()
 	beat := newMetronome()
 	defer beat.close()
+	// With the ballast, the runtime would keep the memory of the node's start for ever.
+	if pacing.Sleep(ctx, pacing.Real, idleInterval) && !audio.Active() {
+		debug.FreeOSMemory()
+	}
 	for pacing.Sleep(ctx, pacing.Aligned(pacing.Real), idleInterval) {
 		if audio.Active() {
 			c.collectBesideAudio(ctx, audio, beat)

@@ -78,9 +78,13 @@ func TestRunStartsCollectionsOnlyBesideAudio(t *testing.T) {
 	audio := &switchedAudio{asked: make(chan struct{}, 1)}
 	ctx, stop := context.WithCancel(t.Context())
 	ended := make(chan error)
+	before := metric(forced)
 	go func() { ended <- new(Collector).Run(ctx, audio) }()
 	<-audio.asked
-	runtime.GC()
+	<-audio.asked
+	if n := metric(forced) - before; n != 1 {
+		t.Errorf("%d collections of the garbage of the start", n)
+	}
 	cycles, started := metric(all), metric(forced)
 	litter(4 * least)
 	if metric(all)-cycles > 5 || metric(forced) != started || metric(limit) != allowed {
