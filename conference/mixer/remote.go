@@ -116,5 +116,5 @@ func (p *Port) sendToNodes(sounds bool, to int, scratch *session.Scratch) {
 		gain.scale(loud, frame)
 		frame = loud
 	}
-	p.speaker.Say(frame, p.rate, link.Loudness{Level: p.input.activity.Level, Voice: p.input.activity.Voice, Concealed: p.input.concealed})
+	p.speaker.Say(frame, p.rate, link.FrameInfo{Level: p.input.activity.Level, Voice: p.input.activity.Voice, Concealed: p.input.concealed})
 }

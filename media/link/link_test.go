@@ -83,7 +83,7 @@ func (n *nodes) says(s *Speaker, v *Voice, rate, ticks int) (levels []float64) {
 			frame[i] = int16(8000 * math.Sin(2*math.Pi*440*float64(tick*len(frame)+i)/float64(rate)))
 		}
 		before := v.hub.taken.Load()
-		s.Say(frame, rate, Loudness{Level: -20, Voice: true})
+		s.Say(frame, rate, FrameInfo{Level: -20, Voice: true})
 		n.until("it is taken", func() bool { return v.hub.taken.Load() > before })
 		n.now.Add(int64(20 * time.Millisecond))
 		got, _, _ := v.Read(heard, time.Duration(n.now.Load()), true)
@@ -155,7 +155,7 @@ func TestForgedAndUnexpectedDatagramsAreDropped(t *testing.T) {
 			from = "a/2"
 		}
 		s.To([]*Link{n.link(from, "b/1")})
-		s.Say(pcm, 8000, Loudness{})
+		s.Say(pcm, 8000, FrameInfo{})
 	}
 	sealed := n.link("a/1", "b/1").sends.seal(nil, [headerLength]byte{0: 2 << 6}, append(v.id[:], 0, 1, 2, 3))
 	aead, err := newAEAD(n.link("a/1", "b/1").ours.Key)
@@ -205,13 +205,13 @@ func TestANodeIsGreetedAgain(t *testing.T) {
 	n.cut.Store(false)
 	s := n.hubs["a/1"].Speaker("p")
 	s.To([]*Link{l})
-	s.Say(make([]int16, 160), 8000, Loudness{})
+	s.Say(make([]int16, 160), 8000, FrameInfo{})
 	n.until("nothing is tried", resting)
 	if l.to.Load() != nil {
 		t.Error("it is greeted again at once")
 	}
 	n.now.Add(int64(greetPause))
-	s.Say(make([]int16, 160), 8000, Loudness{})
+	s.Say(make([]int16, 160), 8000, FrameInfo{})
 	n.until("they have met", func() bool { return l.to.Load() != nil })
 }
 

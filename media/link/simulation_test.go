@@ -126,7 +126,7 @@ func (s simulation) speak(l *Link) (arrivals []arrival, words []time.Duration) {
 		}
 		if at < 0 {
 			speaker.Pause()
-		} else if speaker.Say(word[160*at:][:160], 8000, Loudness{}); r.IntN(100) >= s.lossPercent {
+		} else if speaker.Say(word[160*at:][:160], 8000, FrameInfo{}); r.IntN(100) >= s.lossPercent {
 			arrivals = append(arrivals, arrival{begun + s.network.draw(r, due), slices.Clone(l.hub.config.Conn.(*tap).last)})
 		}
 		if at++; at == wordTicks {

@@ -75,7 +75,7 @@ func (s *Speaker) Pause() {
 func (s *Speaker) Miss(ticks int) { s.ticks += uint32(ticks) }
 
 // Say sends 20 ms of audio, at any rate that a call may have. It encodes once per coding.
-func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
+func (s *Speaker) Say(pcm []int16, rate int, info FrameInfo) {
 	to := s.to.Load()
 	if len(to.links) == 0 {
 		s.Pause()
@@ -94,11 +94,11 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 			if codingFor(rate, line.sameSite) != c {
 				continue
 			}
-			if !coded && !s.encode(c, to.id, pcm, l) {
+			if !coded && !s.encode(c, to.id, pcm, info) {
 				break
 			}
 			coded = true
-			s.datagram = line.send(s.datagram[:0], s.header(c, begins, l.Concealed), s.content)
+			s.datagram = line.send(s.datagram[:0], s.header(c, begins, info.Concealed), s.content)
 		}
 	}
 }
@@ -106,7 +106,7 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 // marker is set in the second octet of the header when a talkspurt begins.
 const marker = 1 << 7
 
-// concealed is set in the first octet for Loudness.Concealed. It is RTP's extension bit, which no release has another use for. In a capture,
+// concealed is set in the first octet for FrameInfo.Concealed. It is RTP's extension bit, which no release has another use for. In a capture,
 // the upper half of the datagram's counter reads as an empty extension.
 const concealed = 1 << 4
 
@@ -125,7 +125,7 @@ func (s *Speaker) header(c coding, begins, madeUp bool) (b [headerLength]byte) {
 }
 
 // encode builds the content: the speaker's ID, the loudness and the audio.
-func (s *Speaker) encode(c coding, id ID, pcm []int16, l Loudness) bool {
+func (s *Speaker) encode(c coding, id ID, pcm []int16, info FrameInfo) bool {
 	encoder := s.encoders[c]
 	if encoder == nil {
 		known := c.codec()
@@ -135,7 +135,7 @@ func (s *Speaker) encode(c coding, id ID, pcm []int16, l Loudness) bool {
 		}
 		s.encoders[c] = encoder
 	}
-	s.content = append(append(s.content[:0], id[:]...), l.octet())
+	s.content = append(append(s.content[:0], id[:]...), info.octet())
 	begin := len(s.content)
 	s.content = slices.Grow(s.content, 2*len(pcm))
 	n, err := encoder.Encode(s.content[begin:cap(s.content)], pcm)

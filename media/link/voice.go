@@ -11,25 +11,25 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// Loudness describes a frame without the need to decode it.
-type Loudness struct {
+// FrameInfo describes a frame without the need to decode it.
+type FrameInfo struct {
 	Level float32 // dBFS, as received from the caller's phone
 	Voice bool    // the frame is speech
 	// Concealed is set if a jitter buffer has made the frame up, at the speaker's node or at the receiver's.
 	Concealed bool
 }
 
-// octet encodes the loudness as in RFC 6464.
-func (l Loudness) octet() byte {
-	b := byte(min(max(-l.Level, 0), 127))
-	if l.Voice {
+// octet encodes Level and Voice as in RFC 6464.
+func (info FrameInfo) octet() byte {
+	b := byte(min(max(-info.Level, 0), 127))
+	if info.Voice {
 		b |= 1 << 7
 	}
 	return b
 }
 
-func loudnessOf(b byte) Loudness {
-	return Loudness{Level: -float32(b & 127), Voice: b&(1<<7) != 0}
+func frameInfoOf(b byte) FrameInfo {
+	return FrameInfo{Level: -float32(b & 127), Voice: b&(1<<7) != 0}
 }
 
 // silence is how long a voice stays active after its last datagram.
@@ -48,7 +48,7 @@ type Voice struct {
 	coding   coding
 	buffer   *playout.Buffer // nil while silent
 	schedule schedule
-	loudness Loudness
+	info     FrameInfo
 	madeUp   [64]bool      // by sequence number: the speaker's node has concealed that frame
 	heard    time.Duration // when its last datagram came
 	meter    quality.Meter
@@ -107,7 +107,7 @@ func (v *Voice) push(header, content []byte, now time.Duration) (begins bool) {
 		v.rated, v.schedule, first = quality.Counts{}, newSchedule(c), true
 	}
 	v.schedule.arrive(stamp, first, now, &v.from.jitter)
-	v.heard, v.loudness = now, loudnessOf(content[0])
+	v.heard, v.info = now, frameInfoOf(content[0])
 	v.madeUp[int(sequence)%len(v.madeUp)] = header[0]&concealed != 0
 	v.buffer.Push(sequence, stamp, content[1:], now)
 	v.rate(ratedPackets)
@@ -127,7 +127,7 @@ const bitRate = 16 * wideband
 // Read writes the next 20 ms, n samples, to pcm, which must be large enough for any rate. sound reports whether they are audible. If n is
 // 0 the voice is idle: do not read it until wake is called. due is when the tick should have begun: a late tick finds packets that
 // the next one cannot count on. Without lowDelay, the voice is buffered as if its link were not steady.
-func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, sound bool, l Loudness) {
+func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, sound bool, info FrameInfo) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.buffer != nil && due-v.heard > silence {
@@ -135,7 +135,7 @@ func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, soun
 		v.buffer = nil
 	}
 	if v.buffer == nil {
-		return 0, false, l
+		return 0, false, info
 	}
 	if stamp, steady := v.schedule.next(due); steady && lowDelay {
 		v.buffer.Schedule(stamp)
@@ -143,7 +143,7 @@ func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, soun
 		v.buffer.Unschedule()
 	}
 	n = v.coding.rate() / 50
-	status, l := v.buffer.Read(pcm[:n]), v.loudness
-	l.Concealed = status == playout.Concealed || status == playout.Voice && v.madeUp[int(v.buffer.Played())%len(v.madeUp)]
-	return n, status != playout.Silence, l
+	status, info := v.buffer.Read(pcm[:n]), v.info
+	info.Concealed = status == playout.Concealed || status == playout.Voice && v.madeUp[int(v.buffer.Played())%len(v.madeUp)]
+	return n, status != playout.Silence, info
 }

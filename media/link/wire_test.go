@@ -37,7 +37,7 @@ func TestDatagramFormat(t *testing.T) {
 	var lines []string
 	sent := func(name string) { lines = append(lines, fmt.Sprintf("%s %x", name, conn.last)) }
 	say := func(name string, rate int) {
-		s.Say([]int16{0, 1000, -1000, 8000}, rate, Loudness{Level: -20, Voice: true})
+		s.Say([]int16{0, 1000, -1000, 8000}, rate, FrameInfo{Level: -20, Voice: true})
 		sent(name)
 	}
 	s.To([]*Link{l})

@@ -99,7 +99,7 @@ func (st *stream) Hear(frame []int16, now time.Duration, missed int) {
 	if frame == nil {
 		st.speaker.Pause()
 	} else {
-		st.speaker.Say(frame, 50*len(frame), link.Loudness{})
+		st.speaker.Say(frame, 50*len(frame), link.FrameInfo{})
 	}
 }
 
