@@ -9,4 +9,4 @@ users:
     - at 1s: out dials ann, ann answers, 1s, ann parks, 3s, ann retrieves, 20s, out hangs up
 lasts: 28s
 faults:
-  - at 4s for 14s: cut a b, only sip
+  - at 6s for 12s: cut a b, only sip
