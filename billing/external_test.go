@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/billing/radius"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal/wal"
@@ -97,6 +98,29 @@ func TestExternalBillingDecides(t *testing.T) {
 }
 
 // The server gets accounting for each stay, in addition to local billing.
+// A session ends here only if the node that has taken its call over does not know it.
+func TestExternalBillingOfDisownedStays(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
+	server := w.besides(t, false, "")
+	continued, err := w.join()
+	w.must(err)
+	unknown, err := w.join()
+	w.must(err)
+	w.clock.Advance(30 * time.Second)
+	continued.Disown()
+	unknown.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now().Add(-time.Second)})
+	var stops []string
+	for _, r := range told(t, server, 3) {
+		if r.Get("Acct-Status-Type") == "Stop" {
+			stops = append(stops, r.Get("Acct-Session-Id")+" "+r.Get("Acct-Session-Time"))
+		}
+	}
+	if want := string(unknown.Participant.ID) + " 29"; len(stops) != 1 || stops[0] != want {
+		t.Errorf("the Stop records are %q, want %q", stops, want)
+	}
+	w.stop()
+}
+
 func TestExternalBillingGetsAccounting(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	server := w.besides(t, false, "")

@@ -44,6 +44,9 @@ type Stay struct {
 // MaxDuration returns the duration that the current reservation pays for.
 func (s *Stay) MaxDuration() time.Duration { return s.meter.Covered() }
 
+// Began returns the start of the stay by this node's clock.
+func (s *Stay) Began() time.Time { return s.meter.start }
+
 // Unpaid reports whether the stay is one of Service.Unpaid.
 func (s *Stay) Unpaid() bool { return s.unpaid }
 

@@ -33,12 +33,21 @@ func (s *Stay) State(now time.Time) StayState {
 		Lasted: lasted(s.meter.start, now), Granted: s.granted, CallGrant: s.callGrant, Half: s.half, Unpaid: s.unpaid}
 }
 
-// Disown ends the stay at this node after its call has failed over to another. The new owner may not know a stay that began just
-// before a partition of the site, and then nobody else would end it.
-//
-// The xDR is provisional: the xDR of a node that does know the stay replaces it. It has a charge only if e.SilentSince shows that the caller
-// was served here. An external billing system gets no record, because the session may continue.
-func (s *Stay) Disown(e ending.Evidence) store.XDR {
+// Disown ends the stay at this node after its call has failed over to another. Its xDR is free and provisional: the xDR of the new
+// owner replaces it. An external billing system gets no record, because the session continues.
+func (s *Stay) Disown() store.XDR { return s.disown(ending.Evidence{}) }
+
+// DisownUnreplicated is Disown for a stay that is in no checkpoint, because it began in a partition of the site. Nobody else would end
+// it. It is charged if e.SilentSince shows that the caller was served here, and its own session at an external billing system ends.
+// The voice call is left to the new owner.
+func (s *Stay) DisownUnreplicated(e ending.Evidence) store.XDR {
+	x := s.disown(e)
+	_, conference := s.service.sessions(x)
+	s.service.queueAccounting(Elsewhere.Stop, conference, s.granted)
+	return x
+}
+
+func (s *Stay) disown(e ending.Evidence) store.XDR {
 	now, service := s.service.clock.Now(), s.Participant.Rate.Service
 	e.At, e.Owner, e.Stay.Began, e.Stay.PaidUntil = now, ending.Successor, s.meter.start, s.meter.Limit()
 	e.Stay.VoiceCall = service != store.ServiceConferencing && !service.Extra()

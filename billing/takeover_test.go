@@ -117,7 +117,7 @@ func TestLostStay(t *testing.T) {
 			if c.known && !c.late {
 				take()
 			}
-			s.Disown(ending.Evidence{})
+			s.Disown()
 			w.stop()
 			if c.late {
 				take()
@@ -141,10 +141,10 @@ func TestLostStay(t *testing.T) {
 // A stay's voice call is charged even if the first report lacks its duration, as do those of recovery and of the node that lost the call.
 func TestTheVoiceCallOfALostStay(t *testing.T) {
 	for name, first := range map[string]func(*world, *Stay){
-		"disowned": func(w *world, s *Stay) { s.Disown(ending.Evidence{}); w.stop() },
+		"disowned": func(w *world, s *Stay) { s.Disown(); w.stop() },
 		"disowned with a charge": func(w *world, s *Stay) {
 			w.clock.Advance(30 * time.Second)
-			if x := s.Disown(ending.Evidence{SilentSince: w.clock.Now()}); x.Amount == 0 || x.Leg.Amount != 0 {
+			if x := s.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now()}); x.Amount == 0 || x.Leg.Amount != 0 {
 				w.t.Errorf("the old node charges %s, and %s for the voice call", x.Amount, x.Leg.Amount)
 			}
 			w.stop()

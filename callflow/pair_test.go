@@ -121,6 +121,7 @@ func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bo
 	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]focus.InviteToken{}},
 		nodes: map[string]*testNode{},
 		site:  &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
+	p.site.leaderless = p.unled.Load
 	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id, false) }
 	p.focus.Store(&store.Place{Site: "here", Node: "b"})
 	p.store = sqltest.SQLite(t)

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -33,6 +32,8 @@ type keeping struct {
 	kept   func(state []byte)                   // may be nil
 	offer  atomic.Pointer[func(context.Context) error]
 	commit atomic.Pointer[func(context.Context, store.CallID)] // runs in Replicated
+	// leaderless makes checkpoints unconfirmed. They are stored all the same.
+	leaderless func() bool
 }
 
 type keeper struct {
@@ -90,6 +91,8 @@ func (k keeper) Replicated(ctx context.Context, id store.CallID) bool {
 	}
 	return true
 }
+
+func (k keeper) IsReplicated(store.CallID) bool { return !k.leaderless() }
 
 func (k keeper) Confirm(call store.CallID) bool {
 	return k.Owner(context.Background(), call) == custody.Mine
@@ -360,31 +363,6 @@ func TestACutOffNodeSeatsNoCallerBeforeASlowTakeover(t *testing.T) {
 	if n := p.seated.Load(); n != 0 {
 		t.Errorf("the old node has asked for %d seats", n)
 	}
-	h.hangUp(ctx)
-	p.nothingLeft()
-}
-
-// The site regains its quorum long after the caller has got in at a node that is cut off.
-func TestAStayThatALateTakeoverEndsIsCharged(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, 100*money.Unit)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	h := p.handset(0, 0)
-	h.call(ctx, 0, "a")
-	p.eventually("it is kept", func() bool { _, ok := p.kept(); return ok })
-	beforeTheCut := p.states()
-	p.unled.Store(true)
-	h.sendKeys(testCode + "#")
-	p.entered("a", 1)
-	seated := time.Now()
-	p.eventually("it has talked for a while", func() bool { return time.Since(seated) > 2*ending.MinOutage })
-	p.takeThese(ctx, "c", beforeTheCut)
-	p.eventually("the old node has settled", func() bool { return len(p.xdrs()) == 1 })
-	if x := p.xdrs()[0]; x.Amount == 0 || x.Duration < ending.MinOutage || x.Cause != store.CauseMoved || !x.Provisional {
-		t.Errorf("%+v", x)
-	}
-	p.unled.Store(false)
 	h.hangUp(ctx)
 	p.nothingLeft()
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	billingending "github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -66,7 +65,7 @@ func (r *run) haunt(s *billing.Stay, p *parting) {
 			// It is not settled for lack of money: that record may come before the other node's, and count.
 			r.do(func() { end = r.tick(s) })
 		case <-p.ends:
-			r.do(func() { s.Disown(billingending.Evidence{}) })
+			r.do(func() { s.Disown() })
 			return
 		case <-r.dead:
 			return

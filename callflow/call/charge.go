@@ -41,8 +41,7 @@ type Charge struct {
 	limit         timeLimit
 	silentSince   time.Time // see ending.Evidence
 	inherited     bool      // likewise
-	replicatedAt  time.Time // the last tick at which a checkpoint may have reached the site
-	hasSettled    bool      // a stay of the call has ended at this node
+	replicated    replicatedStays
 	interruptions interruptions
 }
 
@@ -122,7 +121,7 @@ func (ch *Charge) meter(now time.Time) {
 	if c := ch.call; c.Answered() && c.Party.Emergency == nil { // an unacknowledged call is free, so it must be of no use
 		ch.Interrupted(c.Leg.Presence().AwaitAnswerReceipt(), now)
 	}
-	ch.noteReplication(now)
+	ch.noteReplication()
 	ch.meterGaps()
 	unserved := ch.unservedSince(now)
 	ch.saveOpenGap(unserved, now)

@@ -62,7 +62,8 @@ func (e *Extra) evidence() ending.Stay {
 func (ch *Charge) settleExtra(service store.Service, e ending.Evidence) {
 	extra := ch.extras[service]
 	extra.Stay.Participant.ConferenceID = extra.conference // for the usage record only
-	e.Stay, ch.hasSettled = extra.evidence(), true
+	e.Stay = extra.evidence()
+	ch.replicated.noteEnd(extra.Stay, ch.call.Now())
 	x, rule := extra.Stay.End(e, nil)
 	delete(ch.extras, service)
 	ch.call.Step(string(service), "ended", charged(x, rule))

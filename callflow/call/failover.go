@@ -20,6 +20,8 @@ type Custody interface {
 	Keep(call store.CallID, state []byte)
 	// Replicated waits until the site has the call's last checkpoint. It returns false if ctx ends first, or the call is another node's.
 	Replicated(ctx context.Context, call store.CallID) bool
+	// IsReplicated reports whether the site has that checkpoint now.
+	IsReplicated(call store.CallID) bool
 	// Release deletes the checkpoint of a call that has ended. It does not wait.
 	Release(call store.CallID)
 	// Offer hands a call over to another node of the site, if that reaches its endpoint before ctx ends.
@@ -133,7 +135,9 @@ func (f *Failover) Save() {
 		return
 	}
 	if !f.answering.covers {
+		c.Charge.noteReplication()
 		f.custody().Keep(c.Row.ID, data)
+		c.Charge.replicated.saved(c.Now())
 	}
 }
 

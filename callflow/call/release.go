@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -50,7 +49,7 @@ func (c *Call) hangUp() {
 func (c *Call) Abort() {
 	c.withdrawActivity()
 	if stay := c.Charge.Stay; stay != nil && c.Failover.over.Load() { // the node that has ended the call has settled it
-		_ = c.Contain(func() { stay.Disown(ending.Evidence{}) })
+		_ = c.Contain(func() { stay.Disown() })
 	} else if stay != nil {
 		_ = c.Contain(func() { stay.Unanswered(c.Now(), c.Row.Cause) })
 	}

@@ -17,7 +17,7 @@ func (f *Failover) resumeStays(s *Snapshot, began time.Time) {
 	for _, st := range s.Extras {
 		c.Charge.addExtra(f.resumeStay(st, saved), began, failoverPause)
 	}
-	c.Charge.inherited = s.Leaving != ""
+	c.Charge.inherited, c.Charge.replicated.confirmed = s.Leaving != "", c.Now()
 	c.Emit(StayResumed{})
 }
 

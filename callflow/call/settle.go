@@ -85,15 +85,21 @@ func (ch *Charge) announceSettling(until time.Time) json.RawMessage {
 
 // SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call may go on.
 func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
-	if ch.Conferencing != nil {
-		ch.settleConferencing(ch.evidenceInCall(at, cause))
+	if ch.Conferencing == nil {
+		return
 	}
+	e := ch.evidenceInCall(at, cause)
+	if ch.call.Failover.isCutOff() { // a node that takes the call over may continue the stay
+		e.Owner = ending.Doubtful
+	}
+	ch.settleConferencing(e)
 }
 
 // settleConferencing leaves the audio quality to the call's own record.
 func (ch *Charge) settleConferencing(e ending.Evidence) {
 	if stay := ch.Conferencing; stay != nil {
 		e.Stay.Secondary = true
+		ch.replicated.noteEnd(stay, ch.call.Now())
 		x, rule := stay.End(e, nil)
 		ch.Conferencing = nil
 		ch.settled(x, rule)
@@ -102,7 +108,6 @@ func (ch *Charge) settleConferencing(e ending.Evidence) {
 
 func (ch *Charge) settled(x store.XDR, rule ending.Rule) {
 	c := ch.call
-	ch.hasSettled = true
 	c.Step("settle", OK, charged(x, rule))
 	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", store.TotalOf(x))
 }

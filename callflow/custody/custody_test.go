@@ -184,8 +184,8 @@ func TestTheLatestStateIsReplicated(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		s.is("1", "a:99")
-		if n := a.puts.Load(); n > 3 {
-			t.Errorf("%d requests", n)
+		if n := a.puts.Load(); n > 3 || !a.custody.IsReplicated("1") {
+			t.Errorf("%d requests; replicated: %v", n, a.custody.IsReplicated("1"))
 		}
 		a.mu.Lock()
 		a.hang, a.unavailable = func() {}, errors.New("no quorum")
@@ -196,6 +196,11 @@ func TestTheLatestStateIsReplicated(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		a.custody.Release("3")
 		s.is("1", "a:99")
+		for _, call := range []store.CallID{"1", "2", "3", "unknown"} {
+			if a.custody.IsReplicated(call) {
+				t.Errorf("call %s counts as replicated without a quorum", call)
+			}
+		}
 		a.mu.Lock()
 		a.unavailable = nil
 		a.mu.Unlock()

@@ -105,7 +105,7 @@ func (c *Custody) Replicated(ctx context.Context, call store.CallID) bool {
 			c.mu.Unlock()
 			return false
 		}
-		done, changed := !e.working && e.state == nil && e.version > 0 && e.contested.IsZero(), e.changed
+		done, changed := e.isReplicated(), e.changed
 		c.mu.Unlock()
 		if done {
 			return true
@@ -116,4 +116,17 @@ func (c *Custody) Replicated(ctx context.Context, call store.CallID) bool {
 			return false
 		}
 	}
+}
+
+// IsReplicated reports whether the site has the call's last checkpoint. It does not wait.
+func (c *Custody) IsReplicated(call store.CallID) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := c.calls[call]
+	return e != nil && !e.ended && !e.refused && e.isReplicated()
+}
+
+// isReplicated needs the lock.
+func (e *entry) isReplicated() bool {
+	return !e.working && e.state == nil && e.version > 0 && e.contested.IsZero()
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
@@ -183,7 +182,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	d.rerouted.take(c.Row.ID)
 	c.Step("reroute", call.Failed, err.Error())
 	if errors.Is(err, ErrUnsure) { // no third node may call, and a usage record from this one would be wrong
-		c.Charge.Stay.Disown(ending.Evidence{})
+		c.Charge.Stay.Disown()
 		c.Charge.Stay = nil
 	}
 	return false

@@ -11,7 +11,7 @@ type DropKind uint8
 
 // The kinds.
 const (
-	// TakenAway writes a free, provisional record of each stay, in case the new owner does not know the stay.
+	// TakenAway writes a provisional record of each stay, in case the new owner does not know the stay.
 	TakenAway DropKind = iota
 	HandedOver
 	// Withdrawn is for a takeover that has not come about.
