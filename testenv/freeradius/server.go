@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	_ "embed"
 
 	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
@@ -28,6 +30,9 @@ type Config struct {
 	// Unsigned answers without a Message-Authenticator, as versions before 3.2.5 do unless
 	// told otherwise.
 	Unsigned bool
+	// In is a namespace of a lab, and At the server's address there. The server then has the standard ports, and accepts any client.
+	In *netns.Namespace
+	At netip.Addr
 }
 
 // Server is a server that can be stopped and started again.
@@ -36,9 +41,13 @@ type Server struct {
 	Authentication, Accounting string
 
 	dir     string
+	in      *netns.Namespace
 	process *process.Process
 	starts  int
 }
+
+// standardPort is that of authentication. Accounting has the next one.
+const standardPort = 1812
 
 // startTime is generous: the machine may be busy with other tests.
 const startTime = time.Minute
@@ -48,8 +57,11 @@ const startTime = time.Minute
 func Start(t testing.TB, c Config) *Server {
 	t.Helper()
 	tools.Need(t, tools.FreeRADIUS)
-	port := loopback.Ports(t, 2)
-	s := &Server{Authentication: loopback.Address(port), Accounting: loopback.Address(port + 1), dir: t.TempDir()}
+	port := standardPort
+	if c.In == nil {
+		c.At, port = netip.MustParseAddr("127.0.0.1"), loopback.Ports(t, 2)
+	}
+	s := &Server{Authentication: fmt.Sprintf("%s:%d", c.At, port), Accounting: fmt.Sprintf("%s:%d", c.At, port+1), dir: t.TempDir(), in: c.In}
 	values := struct {
 		Config
 		Dir                string
@@ -73,7 +85,7 @@ func (s *Server) Start(t testing.TB) {
 	t.Helper()
 	s.starts++
 	s.process = process.Start(t, process.Command{Name: fmt.Sprintf("freeradius-%s-%d", filepath.Base(s.dir), s.starts),
-		Path: tools.FreeRADIUS.Program, Args: []string{"-f", "-l", "stdout", "-n", "radiusd", "-d", s.dir}})
+		Path: tools.FreeRADIUS.Program, Args: []string{"-f", "-l", "stdout", "-n", "radiusd", "-d", s.dir}, In: s.in})
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
 	err := s.process.Poll(ctx, func() error {
