@@ -177,7 +177,7 @@ func bodies(d tenantData) map[string]string {
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
 	all["add-erasure"] = fmt.Sprintf(`{"number":"+49 30 7654321","customerId":%q}`, d.customer.ID)
-	all["add-device"], all["edit-device"] = `{"name":"Desk","vendor":"snom"}`, `{"keys":["101"]}`
+	all["add-device"], all["edit-device"] = `{"name":"Desk","vendor":"snom"}`, `{"keys":["*701"]}`
 	all["add-contact"] = fmt.Sprintf(`{"name":"Dora","number":"+49 40 5551234","customerId":%q}`, d.customer.ID)
 	all["add-blocked-caller"] = fmt.Sprintf(`{"number":"anonymous","customerId":%q}`, d.customer.ID)
 	all["edit-contact"], all["edit-blocked-caller"] = `{"company":"Diaz"}`, `{"note":"Spam"}`
