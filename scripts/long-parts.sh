@@ -31,6 +31,7 @@ standby-1   ^e2e/sites$               ^TestStandbyOf(Two|Three)Sites
 standby-2   ^e2e/sites$               ^TestStandby
 database    ^e2e/sites$               Database|TimeToTheRoom
 partitions  ^e2e/sites$               Cut|Bridged
+services    ^e2e/sites$               ^Test(Emergency|Complaints|Fax)
 sites       ^e2e/sites$               .
 doors       ^e2e/tenants$             EachDoor|ActorTravels
 tenants     ^e2e/tenants$             .
@@ -55,7 +56,7 @@ reports=${TMPDIR:-/tmp}/conclave-long-run
 
 # A part runs its function prepare_PART, the tests of its rules, and its function step_PART. It need not have the functions.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
-long_parts+=(fuzz-media fuzz benchmarks chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults)
+long_parts+=(fuzz-media fuzz benchmarks chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation faults-1 faults-2)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -128,9 +129,15 @@ step_chaos() {
 	"$work/conclave" chaos random --minutes 5 ${SEED:+--seed "$SEED"} --report "$reports"
 }
 
-step_faults() {
-	say "the tests find each planted fault"
-	scripts/faults
+step_faults-1() { find_faults 1; }
+
+step_faults-2() { find_faults 2; }
+
+find_faults() { # HALF
+	local faults
+	say "the tests find each planted fault, half $1"
+	mapfile -t faults < <(scripts/faults --list | sed -n "$1~2p")
+	scripts/faults "${faults[@]}"
 }
 
 # Prints a line "RUN SKIP PACKAGE..." for each go test command of a part.
