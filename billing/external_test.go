@@ -104,13 +104,17 @@ func TestExternalBillingOfDisownedStays(t *testing.T) {
 	server := w.besides(t, false, "")
 	continued, err := w.join()
 	w.must(err)
+	stalled, err := w.join()
+	w.must(err)
 	unknown, err := w.join()
 	w.must(err)
 	w.clock.Advance(30 * time.Second)
 	continued.Disown()
+	stall := stalled.Began().Add(time.Second)
+	stalled.DisownUnreplicated(ending.Evidence{SilentSince: stall, StalledSince: stall})
 	unknown.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now().Add(-time.Second)})
 	var stops []string
-	for _, r := range told(t, server, 3) {
+	for _, r := range told(t, server, 4) {
 		if r.Get("Acct-Status-Type") == "Stop" {
 			stops = append(stops, r.Get("Acct-Session-Id")+" "+r.Get("Acct-Session-Time"))
 		}

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -42,6 +43,10 @@ func (s *Stay) Disown() store.XDR { return s.disown(ending.Evidence{}) }
 // The voice call is left to the new owner.
 func (s *Stay) DisownUnreplicated(e ending.Evidence) store.XDR {
 	x := s.disown(e)
+	// A node that stalls at once misses the confirmation of its checkpoint. A Stop would then hide the new owner's as a duplicate.
+	if ran := cmp.Or(e.StalledSince, e.LastStall.Since).Sub(s.Began()); 0 <= ran && ran < ending.MinOutage {
+		return x
+	}
 	_, conference := s.service.sessions(x)
 	s.service.queueAccounting(Elsewhere.Stop, conference, s.granted)
 	return x
