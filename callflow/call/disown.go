@@ -31,7 +31,9 @@ func (r *replicatedStays) saved(at time.Time) {
 }
 
 func (r *replicatedStays) noteEnd(stay *billing.Stay, at time.Time) {
-	r.ended = append(r.ended, endedStay{stay.Participant.Rate.Service, stay.Began(), at})
+	if s := (endedStay{stay.Participant.Rate.Service, stay.Began(), at}); s.openAt(r.confirmed) || s.openAt(r.pending) {
+		r.ended = append(r.ended, s)
+	}
 }
 
 // has reports whether the confirmed checkpoint has a stay that is still open.
