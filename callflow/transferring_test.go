@@ -244,6 +244,27 @@ func TestAttendedTransfer(t *testing.T) {
 	}
 }
 
+// A PBX may send its REFER before the node has learnt from the bridge's focus that the parties are connected.
+func TestAttendedTransferRightBehindTheAnswer(t *testing.T) {
+	t.Parallel()
+	for _, focus := range []string{"a", "b"} {
+		t.Run("focus at "+focus, func(t *testing.T) {
+			t.Parallel()
+			f := newFirm(t)
+			bob1, bob2, caller, target := f.line("bob"), f.line("bob"), f.line(""), f.line("cat")
+			bob2.connect(target, true)
+			other := bob2.replaces()
+			f.focus.Store(&store.Place{Site: "here", Node: focus})
+			answered := caller.rings(bob1)
+			bob1.lift()
+			bob1.notified(bob1.refer(other), 200)
+			f.must(<-answered)
+			caller.talksTo(target)
+			caller.hangsUpOn(target)
+		})
+	}
+}
+
 // The target goes on ringing for the transferee, and the transferor waits for the outcome as in a blind transfer.
 func TestTransferWhileTheTargetRings(t *testing.T) {
 	t.Parallel()

@@ -125,6 +125,9 @@ func (m *Member) Join() {
 // Joining reports whether the caller is joining a conference, for the first time or in a move.
 func (m *Member) Joining() bool { return m.state == joining && m.call.Active() }
 
+// Arriving is Joining, and for a callee also the time until the bridge's focus has confirmed its join.
+func (m *Member) Arriving() bool { return m.Joining() || m.Joined() && m.peer.callee.seated }
+
 // Joined reports whether the caller is in a conference.
 func (m *Member) Joined() bool { return m.state == joined && m.call.Active() }
 

@@ -73,7 +73,7 @@ func (t *transferor) refer(sub *subscription) {
 		return
 	}
 	// A PBX may send its REFER right behind its answer.
-	t.sub, t.deferred = sub, t.member.Joining()
+	t.sub, t.deferred = sub, t.member.Arriving()
 	if !t.deferred {
 		t.begin()
 	}
@@ -81,7 +81,7 @@ func (t *transferor) refer(sub *subscription) {
 
 func (t *transferor) Ready() func() {
 	switch {
-	case t.deferred && !t.member.Joining():
+	case t.deferred && !t.member.Arriving():
 		t.deferred = false
 		return t.begin
 	case t.replaced:
