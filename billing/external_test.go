@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
@@ -97,7 +98,6 @@ func TestExternalBillingDecides(t *testing.T) {
 	}
 }
 
-// The server gets accounting for each stay, in addition to local billing.
 // A session ends here only if the node that has taken its call over does not know it.
 func TestExternalBillingOfDisownedStays(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
@@ -106,25 +106,32 @@ func TestExternalBillingOfDisownedStays(t *testing.T) {
 	w.must(err)
 	stalled, err := w.join()
 	w.must(err)
+	recovered, err := w.join()
+	w.must(err)
 	unknown, err := w.join()
 	w.must(err)
 	w.clock.Advance(30 * time.Second)
 	continued.Disown()
 	stall := stalled.Began().Add(time.Second)
 	stalled.DisownUnreplicated(ending.Evidence{SilentSince: stall, StalledSince: stall})
+	recovered.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now(), LastStall: ending.Stall{Since: stall, Until: stall.Add(time.Second)}})
 	unknown.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now().Add(-time.Second)})
 	var stops []string
-	for _, r := range told(t, server, 4) {
+	for _, r := range told(t, server, 6) {
 		if r.Get("Acct-Status-Type") == "Stop" {
 			stops = append(stops, r.Get("Acct-Session-Id")+" "+r.Get("Acct-Session-Time"))
 		}
 	}
-	if want := string(unknown.Participant.ID) + " 29"; len(stops) != 1 || stops[0] != want {
+	want := []string{string(recovered.Participant.ID) + " 30", string(unknown.Participant.ID) + " 29"}
+	slices.Sort(stops)
+	slices.Sort(want)
+	if !slices.Equal(stops, want) {
 		t.Errorf("the Stop records are %q, want %q", stops, want)
 	}
 	w.stop()
 }
 
+// The server gets accounting for each stay, in addition to local billing.
 func TestExternalBillingGetsAccounting(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	server := w.besides(t, false, "")

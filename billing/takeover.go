@@ -43,8 +43,10 @@ func (s *Stay) Disown() store.XDR { return s.disown(ending.Evidence{}) }
 // The voice call is left to the new owner.
 func (s *Stay) DisownUnreplicated(e ending.Evidence) store.XDR {
 	x := s.disown(e)
-	// A node that stalls at once misses the confirmation of its checkpoint. A Stop would then hide the new owner's as a duplicate.
-	if ran := cmp.Or(e.StalledSince, e.LastStall.Since).Sub(s.Began()); 0 <= ran && ran < ending.MinOutage {
+	// A node that stalls at once, and for good, misses the confirmation of its checkpoint. It has no time to report, and its Stop would
+	// hide the new owner's as a duplicate.
+	ran := cmp.Or(e.StalledSince, e.LastStall.Since).Sub(s.Began())
+	if 0 <= ran && ran < ending.MinOutage && x.Duration < ending.MinOutage {
 		return x
 	}
 	_, conference := s.service.sessions(x)
