@@ -14,6 +14,7 @@ func (s *Stay) End(e ending.Evidence, quality json.RawMessage) (store.XDR, endin
 	e.Stay.Began, e.Stay.PaidUntil = s.meter.start, s.meter.Limit()
 	v := ending.Decide(e)
 	x := s.recordOf(v)
+	x.Continued = e.Stay.Secondary && v.Charge == ending.Rated && s.meter.outlasted(v.End)
 	if over := store.TotalOf(x) - s.meter.Reserved(); over > 0 {
 		s.service.logger.Warn("stay cost more than was reserved: the database was unavailable",
 			"participant", x.ID, "account", x.AccountID, "over", over)

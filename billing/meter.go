@@ -65,6 +65,9 @@ func (m *Meter) Resumed(start, now time.Time) {
 	m.start, m.unsure, m.resumed = start, true, now.Sub(start)
 }
 
+// outlasted reports whether a stay that ends at a time has gone on after a failover to this node.
+func (m *Meter) outlasted(end time.Time) bool { return m.resumed > 0 && end.Sub(m.start) > m.resumed }
+
 // Pays applies a change of the participant's free time: the end of its waiting, or a gap.
 func (m *Meter) Pays(p store.Participant) {
 	m.tab, m.ask, m.usedUp, m.notUntil = tabOf(p), m.policy.Share, false, time.Time{}

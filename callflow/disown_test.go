@@ -77,6 +77,34 @@ func TestAStayThatALateTakeoverEndsIsCharged(t *testing.T) {
 	p.nothingLeft()
 }
 
+// A stay ends before its node has noticed the cut, so its record is final. The new owner finds the stay open, and serves it.
+func TestANewOwnerCorrectsTheFinalRecordOfAnAdHocStay(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	h, _ := p.seatedCaller()
+	c := p.onlyCall("a")
+	stay := p.beginAdHoc(c)
+	var beforeTheCut checkpoint
+	p.must(c.InTurn(func() error {
+		beforeTheCut, _ = p.kept()
+		c.Charge.SettleConferencing(c.Now(), store.CauseLeft)
+		return nil
+	}))
+	final := p.recordOf(stay)
+	if final.Provisional {
+		t.Fatalf("%+v", final)
+	}
+	p.takeFrom(beforeTheCut, "c")
+	p.entered("c", 1)
+	p.talk()
+	h.hangUp(t.Context())
+	p.eventually("the record covers the time at the new owner", func() bool {
+		x := p.recordOf(stay).Correction
+		return x.EndedAt.Sub(final.EndedAt) >= 2*ending.MinOutage && x.Amount > final.Amount
+	})
+	p.nothingLeft()
+}
+
 // The new owner continues the first of two stays, which the old one has ended in the partition. The caller pays for that time once.
 func TestALateTakeoverContinuesAStayThatHasEnded(t *testing.T) {
 	t.Parallel()

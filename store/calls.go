@@ -291,7 +291,10 @@ type XDR struct {
 	// Provisional is set if another node made the record from partial data, because the call's node was dead or unreachable. If that node
 	// delivers its own record later, it becomes the Correction.
 	Provisional bool
-	Correction  Correction
+	// Continued is set if the node has served the stay after a failover, and if the previous node may have ended the stay without ending
+	// its call. The record then corrects a shorter one of that node, even a final one. It is not stored.
+	Continued  bool `json:",omitempty"`
+	Correction Correction
 	// Leg is the voice call's record, settled together with the stay's. Reads return it as a separate record, and leave Leg nil.
 	Leg *XDR `json:",omitempty"`
 }

@@ -85,14 +85,9 @@ func (ch *Charge) announceSettling(until time.Time) json.RawMessage {
 
 // SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call may go on.
 func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
-	if ch.Conferencing == nil {
-		return
+	if ch.Conferencing != nil {
+		ch.settleConferencing(ch.evidenceInCall(at, cause))
 	}
-	e := ch.evidenceInCall(at, cause)
-	if ch.call.Failover.isCutOff() { // a node that takes the call over may continue the stay
-		e.Owner = ending.Doubtful
-	}
-	ch.settleConferencing(e)
 }
 
 // settleConferencing leaves the audio quality to the call's own record.

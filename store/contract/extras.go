@@ -45,6 +45,25 @@ func testExtrasLeaveMoneyForCalls(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
+// Only a node that has served the stay after a failover corrects a final record.
+func testStayContinuedElsewhere(f *fixture) {
+	p := f.participant(f.open("a"))
+	f.must(f.s.BeginStay(f.Context(), p, 0))
+	final, unserved, shorter, whole := record(p, 5), record(p, 6), record(p, 4), record(p, 20)
+	final.IngressTerm = p.IngressTerm
+	unserved.IngressTerm, shorter.IngressTerm, whole.IngressTerm = p.IngressTerm+1, p.IngressTerm+1, p.IngressTerm+1
+	shorter.Continued, whole.Continued = true, true
+	for _, x := range []store.XDR{final, unserved, shorter} {
+		f.settle(x)
+	}
+	f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-final.Amount)
+	for _, x := range []store.XDR{whole, whole, final} {
+		f.settle(x)
+	}
+	f.equal(f.read(f.account.ID).Balance, nil, f.account.Balance-whole.Amount)
+	f.consistent(f.account.ID)
+}
+
 // A partitioned node sees the video stop and settles it, while the call and its video continue at another node.
 func testExtraContinuedElsewhere(f *fixture) {
 	ctx := f.Context()

@@ -17,6 +17,7 @@ var xdrTests = []test{
 	{"ExtrasHaveALimitOfTheirOwn", testExtraLimit},
 	{"ExtrasLeaveMoneyForCalls", testExtrasLeaveMoneyForCalls},
 	{"ExtrasContinuedElsewhereAreCorrected", testExtraContinuedElsewhere},
+	{"StaysContinuedElsewhereAreCorrected", testStayContinuedElsewhere},
 }
 
 func testSettleOnce(f *fixture) {

@@ -219,8 +219,9 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 	if fits && !row.open() && row.ConferenceID == "" {
 		row.seatedIn = x.ConferenceID
 	}
-	// A partitioned node takes the loss of its caller for the end of an extra service, which continues at the next node.
-	continued := x.Service.Extra() && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
+	// A partitioned node takes the loss of its caller for the end of an extra service, which continues at the next node. It also ends
+	// the time in an ad-hoc conference without that node's knowledge.
+	continued := (x.Service.Extra() || x.Continued) && x.IngressTerm > row.IngressTerm && x.EndedAt.After(row.LeftAt)
 	// A node that has lost a call writes a record without a charge. Any node that has settled the call since knows more.
 	supersedes := !x.Provisional || x.Cause == store.CauseNodeFailure && row.Cause == store.CauseMoved
 	// The database may have lost the stay's answer, or the last heartbeats of its node.
