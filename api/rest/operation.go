@@ -1,11 +1,13 @@
 package rest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -141,6 +143,17 @@ func commonErrors(e Endpoint) []int {
 		list = append(list, http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
 	}
 	return list
+}
+
+// errorResponses has the documented response of each error status. huma makes equal ones for each operation, which take 2 MB together.
+type errorResponses map[string]*huma.Response
+
+func (shared errorResponses) share(_ *huma.OpenAPI, op *huma.Operation) {
+	for _, code := range op.Errors {
+		status := strconv.Itoa(code)
+		shared[status] = cmp.Or(shared[status], op.Responses[status])
+		op.Responses[status] = shared[status]
+	}
 }
 
 func join(doc, needs string) string {

@@ -32,6 +32,7 @@ func NewServer(c backend.Config, document huma.API, snapshot Snapshotter) *Serve
 	c.Store = c.Database.QueueLogins(c.Store)
 	s := &Server{Config: c, Huma: document, snapshot: snapshot, Auth: newAuth(c), Turns: newTurns(c.ProcessorShare)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, RequestsEach)
+	document.OpenAPI().OnAddOperation = append(document.OpenAPI().OnAddOperation, errorResponses{}.share)
 	document.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	return s
 }

@@ -48,7 +48,7 @@ type EmailConfig struct {
 // Emailer sends new messages to the users who have an address. Its queue is in memory.
 type Emailer struct {
 	config EmailConfig
-	queue  chan delivery
+	queue  chan *delivery
 }
 
 type delivery struct {
@@ -57,7 +57,7 @@ type delivery struct {
 }
 
 // NewEmailer returns an emailer whose Queue is for Config.Delivered. Call Run.
-func NewEmailer(c EmailConfig) *Emailer { return &Emailer{c, make(chan delivery, maxEmails)} }
+func NewEmailer(c EmailConfig) *Emailer { return &Emailer{c, make(chan *delivery, maxEmails)} }
 
 // Queue has a message sent. It does not wait.
 func (e *Emailer) Queue(b Box, message Message) {
@@ -65,7 +65,7 @@ func (e *Emailer) Queue(b Box, message Message) {
 		return
 	}
 	select {
-	case e.queue <- delivery{b, message}:
+	case e.queue <- &delivery{b, message}:
 	default:
 		e.config.Logger.Warn("voice mail is not sent by e-mail: the queue is full", "user", message.To)
 	}
@@ -74,7 +74,7 @@ func (e *Emailer) Queue(b Box, message Message) {
 // Run sends e-mails until ctx is done. One that is retried holds up the others, which would fail for the same reason.
 func (e *Emailer) Run(ctx context.Context, boxes *Mailboxes) error {
 	for {
-		var d delivery
+		var d *delivery
 		select {
 		case d = <-e.queue:
 		case <-ctx.Done():
@@ -93,7 +93,7 @@ func (e *Emailer) Run(ctx context.Context, boxes *Mailboxes) error {
 	}
 }
 
-func (e *Emailer) send(ctx context.Context, boxes *Mailboxes, d delivery) error {
+func (e *Emailer) send(ctx context.Context, boxes *Mailboxes, d *delivery) error {
 	ctx, cancel := context.WithTimeout(ctx, emailTimeout)
 	defer cancel()
 	m := d.message

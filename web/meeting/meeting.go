@@ -19,7 +19,9 @@ const Prefix = "/join/"
 
 // Handler serves the same page for every id: whether there is such a room is not for everybody to know. The page may also open
 // the given WebSockets.
-func Handler(sockets ...string) http.Handler { return pages().Connecting(sockets) }
+func Handler(sockets ...string) http.Handler {
+	return static.Lazy(func() *static.Site { return pages().Connecting(sockets) })
+}
 
 var pages = sync.OnceValue(func() *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(File("base.css").Text, File("page.css").Text, File("meeting.css").Text)}

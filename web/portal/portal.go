@@ -16,7 +16,9 @@ var files embed.FS
 const Prefix = "/console/"
 
 // Handler serves the portal under Prefix.
-var Handler = sync.OnceValue(func() http.Handler {
+func Handler() http.Handler { return static.Lazy(pages) }
+
+var pages = sync.OnceValue(func() *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(asset("style.css"), asset("calls.css"))}
 	return static.MustLoad(files, Prefix, tablesScript(), styles)
 })

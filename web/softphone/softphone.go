@@ -29,6 +29,10 @@ const Prefix = "/phone/"
 
 // Handler serves the page. It turns to the given WebSockets when it loses its own site.
 func Handler(standby ...string) http.Handler {
+	return static.Lazy(func() *static.Site { return load(standby) })
+}
+
+func load(standby []string) *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(meeting.File("base.css").Text, style)}
 	sockets, _ := json.Marshal(append([]string{}, standby...)) // cannot fail
 	served := append(portal.Shared(), styles, static.File{Name: "standby.json", Text: sockets})

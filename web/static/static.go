@@ -40,7 +40,7 @@ type Site struct {
 type page struct {
 	kind    string
 	text    []byte
-	gzipped func() []byte // on first use, because all pages together would delay a node's start
+	gzipped func() []byte // on first use, because all pages together would delay the first response
 }
 
 // File is a generated file that is served as if it were in the folder assets, in place of one with its name.
@@ -56,6 +56,12 @@ func MustLoad(files fs.FS, prefix string, generated ...File) *Site {
 		panic("load the pages of " + prefix + ": " + err.Error())
 	}
 	return s
+}
+
+// Lazy returns a handler that loads its site for the first request. That saves megabytes at the many nodes that never serve a page.
+func Lazy(load func() *Site) http.Handler {
+	site := sync.OnceValue(load)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { site().ServeHTTP(w, r) })
 }
 
 // load reads the files. It inlines the essential style into the first page, and adds the version to its asset URLs.

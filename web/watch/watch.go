@@ -4,7 +4,6 @@ import (
 	"embed"
 	"net/http"
 	"slices"
-	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/web/meeting"
@@ -22,7 +21,9 @@ var style []byte
 const Prefix = weblink.WatchPath
 
 // Handler serves the page under Prefix.
-var Handler = sync.OnceValue(func() http.Handler {
+func Handler() http.Handler { return static.Lazy(load) }
+
+func load() *static.Site {
 	styles := static.File{Name: "style.css", Text: slices.Concat(meeting.File("base.css").Text, style)}
 	return static.MustLoad(files, Prefix, append(portal.Shared(), styles, meeting.File("icon.svg"))...)
-})
+}
