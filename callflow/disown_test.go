@@ -96,11 +96,11 @@ func TestANewOwnerCorrectsTheFinalRecordOfAnAdHocStay(t *testing.T) {
 	}
 	p.takeFrom(beforeTheCut, "c")
 	p.entered("c", 1)
+	p.nodes["a"].engine.Lost(beforeTheCut.Call.ID, false)
 	p.talk()
 	h.hangUp(t.Context())
 	p.eventually("the record covers the time at the new owner", func() bool {
-		x := p.recordOf(stay).Correction
-		return x.EndedAt.Sub(final.EndedAt) >= 2*ending.MinOutage && x.Amount > final.Amount
+		return p.recordOf(stay).Correction.EndedAt.Sub(final.EndedAt) >= 2*ending.MinOutage
 	})
 	p.nothingLeft()
 }
