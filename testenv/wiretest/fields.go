@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/conclave-voice/conclave/internal/intern"
 )
 
 // Keys lists the keys of a struct's JSON object, with those of embedded structs. A key that two fields have is listed twice.
@@ -32,6 +34,9 @@ func requireTags(t testing.TB, of reflect.Type, seen map[reflect.Type]bool) {
 
 // untagged lists those fields, as PACKAGE.TYPE.FIELD. owner is the named type that contains t.
 func untagged(t reflect.Type, owner string, seen map[reflect.Type]bool) (fields []string) {
+	if contents := interned(t); contents != nil {
+		t = contents
+	}
 	if seen[t] || encodesItself(t) {
 		return nil
 	}
@@ -72,6 +77,15 @@ func isFlattened(f reflect.StructField) bool {
 func encodesItself(t reflect.Type) bool {
 	p := reflect.PointerTo(t)
 	return p.Implements(reflect.TypeFor[json.Marshaler]()) || p.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+}
+
+// interned returns the type that an intern.Value holds, and nil for any other type.
+func interned(t reflect.Type) reflect.Type {
+	if t.PkgPath() != reflect.TypeFor[intern.Value[bool]]().PkgPath() {
+		return nil
+	}
+	get, _ := t.MethodByName("Get")
+	return get.Type.Out(0)
 }
 
 func indirect(t reflect.Type) reflect.Type {

@@ -91,6 +91,9 @@ func flatten(path string, value any) (lines []string) {
 
 // omitted lists the keys that a sample's JSON lacks: those of optional fields that fill cannot set.
 func omitted(v reflect.Value) (keys []string) {
+	if v.IsValid() && interned(v.Type()) != nil {
+		return omitted(v.MethodByName("Get").Call(nil)[0])
+	}
 	switch v.Kind() {
 	case reflect.Pointer:
 		keys = omitted(v.Elem())
@@ -130,6 +133,12 @@ func fill(v reflect.Value, parents []reflect.Type) {
 	case samples[v.Type()] != nil:
 		if v.CanSet() {
 			v.Set(reflect.ValueOf(samples[v.Type()]))
+		}
+	case interned(v.Type()) != nil:
+		if v.CanSet() {
+			contents := reflect.New(interned(v.Type())).Elem()
+			fill(contents, parents)
+			v.Addr().MethodByName("Set").Call([]reflect.Value{contents})
 		}
 	case v.Type() == reflect.TypeFor[json.RawMessage]():
 		v.SetBytes([]byte("{}"))
