@@ -220,7 +220,7 @@ func (l *leg) init(f flow) {
 		LocalContact: withSchemeOf(to, e.transport.contact(rand.Text()[:12], f), f),
 	}
 	if len(r.Route) > 0 {
-		l.dialog.state.RouteSet, l.dialog.target = r.Route, l.target // setTarget takes only SIP URIs
+		l.dialog.state.RouteSet, l.dialog.dialled = r.Route, new(l.target) // setTarget takes only SIP URIs
 	} else if r.Proxy != "" {
 		l.dialog.state.RouteSet = []string{"<" + clean(r.Proxy) + ";lr>"}
 	}
@@ -417,7 +417,10 @@ func (l *leg) again(res *message) {
 	d := l.dialog
 	d.mu.Lock()
 	first := d.state.RemoteTag
-	cseq := d.uac.lastACK.cseq
+	var cseq uint32
+	if ack := d.uac.lastACK; ack != nil {
+		cseq = ack.cseq
+	}
 	d.mu.Unlock()
 	if first == "" {
 		return // the first one is still being handled; retransmissions follow
@@ -447,7 +450,7 @@ func (l *leg) sibling(h DialogHandler, f flow) *Dialog {
 	d, other := l.dialog, newDialog(l.endpoint, h, f)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	other.state, other.target = d.state, d.target
+	other.state, other.dialled = d.state, d.dialled
 	other.uac.auth = d.uac.auth
 	return other
 }

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/emiago/sipgo/sip"
+
+	"github.com/conclave-voice/conclave/internal/intern"
 )
 
 const (
@@ -95,8 +97,8 @@ type Dialog struct {
 
 	mu          sync.Mutex // guards the fields below, and those of worker and uac
 	state       DialogState
-	target      sip.Uri
-	flow        flow // of the peer's last request, or of our INVITE
+	dialled     *sip.Uri // the Request-URI of our INVITE along a preloaded route, or nil
+	flow        flow     // of the peer's last request, or of our INVITE
 	timer       sessionTimer
 	localSDP    []byte
 	ackSDP      []byte
@@ -105,7 +107,7 @@ type Dialog struct {
 	tentative   bool     // see Tentative
 	abandoned   bool
 	finished    bool
-	end         End
+	end         intern.Value[End]
 
 	farewell   atomic.Pointer[Farewell]
 	persistent atomic.Bool // see Persist
@@ -160,14 +162,27 @@ func (d *Dialog) setTarget(a *address) {
 	if a == nil || !isSIP(a.uri.Scheme) {
 		return
 	}
-	var target sip.Uri
-	spec := strings.Clone(a.spec)
-	if parseURI(spec, &target) != nil {
-		return
+	if _, err := parseTarget(a.spec); err == nil {
+		d.state.RemoteTarget = strings.Clone(a.spec)
 	}
-	// Header fields and the method have no place in a Request-URI.
+}
+
+// target returns the remote target. It is parsed for each request, because a sip.Uri is large. The lock is held.
+func (d *Dialog) target() sip.Uri {
+	if d.state.RemoteTarget == "" && d.dialled != nil {
+		return *d.dialled
+	}
+	target, _ := parseTarget(d.state.RemoteTarget)
+	return target
+}
+
+// parseTarget leaves header fields out, which have no place in a Request-URI.
+func parseTarget(spec string) (target sip.Uri, err error) {
+	if err := parseURI(spec, &target); err != nil {
+		return sip.Uri{}, err
+	}
 	target.Headers = nil
-	d.target, d.state.RemoteTarget = target, spec
+	return target, nil
 }
 
 func cloned(list []string) []string {
@@ -217,7 +232,7 @@ func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 		d.mu.Unlock()
 		return false
 	}
-	d.finished, d.end, bye = true, end, bye && !d.tentative
+	d.finished, d.end, bye = true, intern.Of(end), bye && !d.tentative
 	d.mu.Unlock()
 	d.endpoint.dialogs.remove(d)
 	if !d.refuseInvite(refusalOf(end), "") && bye && !d.apart {
@@ -253,7 +268,7 @@ func (d *Dialog) afterACK() (*Dialog, []byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.established {
-		return nil, nil, &EndedError{d.end}
+		return nil, nil, &EndedError{d.end.Get()}
 	}
 	answer := d.ackSDP
 	d.ackSDP = nil // no longer needed

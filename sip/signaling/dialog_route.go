@@ -36,7 +36,7 @@ func (uac *dialogClient) outgoing(ctx context.Context, method string, cseq uint3
 	if d.state.RemoteTag != "" {
 		o.to += ";tag=" + d.state.RemoteTag
 	}
-	o.uri, o.routes = route(d.target, d.state.RemoteTarget, d.state.RouteSet)
+	o.uri, o.routes = route(d.target(), d.state.RemoteTarget, d.state.RouteSet)
 	if method != "BYE" && method != "ACK" {
 		o.contact = d.state.LocalContact
 	}
@@ -63,7 +63,7 @@ func (uac *dialogClient) reachBy(network string) (hop, error) {
 	d := uac.dialog
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	h, err := hopAlong(d.state.RouteSet, &d.target)
+	h, err := hopAlong(d.state.RouteSet, new(d.target()))
 	if network == "TLS" {
 		h.network = network
 	}

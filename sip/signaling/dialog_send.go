@@ -16,20 +16,20 @@ import (
 // dialogClient is the UAC side of a dialog: it routes, authenticates and sends our requests. Dialog.mu guards the fields.
 type dialogClient struct {
 	dialog    *Dialog
-	answers   netip.Addr // the host that answered our last request
-	unheard   int        // unanswered requests to other hosts, see maxUnheard
-	lastACK   sentACK
+	answers   netip.Addr     // the host that answered our last request
+	unheard   int            // unanswered requests to other hosts, see maxUnheard
+	lastACK   *sentACK       // nil until we have sent one
 	auth      *digestClient  // nil without credentials
 	minSE     time.Duration  // that the peer has asked for, or 0
 	asserted  []Header       // name the party that the peer talks to
-	withheld  bool           // see PeerWithholds
 	referrals map[string]int // the last status of each REFER that has a subscription, by its event id
 	pinned    *candidate     // the server of all requests until a 2xx names the remote target; nil afterwards
 	responded func()         // called for each response to a request outside a call; may be nil
+	withheld  bool           // see PeerWithholds
 
+	owedACK     atomic.Uint32               // see OwedACK
 	withholdBye atomic.Pointer[func() bool] // see Dialog.WithholdBye
 	releaseACK  atomic.Pointer[func()]      // see delayACK
-	owedACK     atomic.Uint32               // see OwedACK
 }
 
 // sentACK is the ACK to repeat for a retransmitted 2xx.
@@ -133,7 +133,7 @@ func (uac *dialogClient) glareDelay() time.Duration {
 func (d *Dialog) endedError() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return &EndedError{d.end}
+	return &EndedError{d.end.Get()}
 }
 
 // reinviteOnce creates an offer, sends it and processes the answer, while no other offer is pending. unheard is called if there is no
@@ -286,7 +286,7 @@ func (uac *dialogClient) prepareACK(cseq uint32, sdp []byte) (sentACK, error) {
 	}
 	ack := sentACK{cseq: cseq, bytes: encode(req), flow: f}
 	d.mu.Lock()
-	uac.lastACK = ack
+	uac.lastACK = &ack
 	d.mu.Unlock()
 	return ack, nil
 }
@@ -298,7 +298,7 @@ func (uac *dialogClient) acknowledgeAgain(res *message) {
 	ack := uac.lastACK
 	d.mu.Unlock()
 	number, _, _ := strings.Cut(res.get("cseq"), " ")
-	if ack.bytes != nil && number == fmt.Sprint(ack.cseq) {
+	if ack != nil && number == fmt.Sprint(ack.cseq) {
 		_ = ack.flow.send(ack.bytes)
 	}
 }

@@ -239,7 +239,7 @@ func (w *dialogWorker) close() {
 	d.mu.Lock()
 	left := append(d.uas.deferred, w.queue...)
 	w.queue = nil
-	established, end := d.established && !d.tentative, d.end
+	established, end := d.established && !d.tentative, d.end.Get()
 	d.mu.Unlock()
 	select {
 	case <-d.settled: // the ACK has arrived

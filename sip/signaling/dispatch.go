@@ -82,7 +82,7 @@ func (e *Endpoint) onRequest(r *request) {
 	}
 	key := serverKey(r, r.method)
 	if t := e.servers.find(key); t != nil {
-		_ = t.Receive(t.Origin()) // a retransmission: the state machine repeats its last response
+		t.retransmitted()
 		return
 	}
 	if e.shuns(r) {

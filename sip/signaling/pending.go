@@ -170,8 +170,7 @@ func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) (reache
 	d := newDialog(e, nil, f)
 	d.state = st
 	d.state.LocalCSeq += RestoreLeap
-	err := parseURI(st.RemoteTarget, &d.target)
-	d.target.Headers = nil
+	_, err := parseTarget(st.RemoteTarget)
 	if err == nil {
 		err = d.uac.bye(ctx, NodeLost.header())
 	}

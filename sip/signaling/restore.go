@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/emiago/sipgo/sip"
-
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
@@ -47,11 +45,9 @@ func (e *Endpoint) Restore(ctx context.Context, st DialogState, h DialogHandler)
 }
 
 func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler) (*Dialog, error) {
-	var target sip.Uri
-	if err := parseURI(st.RemoteTarget, &target); err != nil {
+	if _, err := parseTarget(st.RemoteTarget); err != nil {
 		return nil, err
 	}
-	target.Headers = nil
 	if st.CallID == "" || st.LocalTag == "" {
 		return nil, errors.New("its state has no Call-ID or tag")
 	}
@@ -67,7 +63,6 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d.state.RouteSet = slices.Clone(st.RouteSet)
 	d.state.LocalCSeq += RestoreLeap
 	d.localSDP = slices.Clone(st.LocalSDP)
-	d.target = target
 	d.uac.auth = newDigestClient(st.Credentials) // without nonces, whose counts may have advanced; the peer challenges again
 	var err error
 	d.timer = sessionTimer{interval: st.SessionExpires, weRefresh: st.WeRefresh, started: e.config.Clock.Now()}
@@ -173,7 +168,7 @@ func (d *Dialog) Confirm() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.finished {
-		return &EndedError{d.end}
+		return &EndedError{d.end.Get()}
 	}
 	d.tentative = false
 	return nil

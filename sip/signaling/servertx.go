@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"github.com/emiago/sipgo/sip"
 )
@@ -36,12 +38,15 @@ type serverTx struct {
 // transaction is the state kept for half a minute after a response, to absorb retransmissions (RFC 3261 section 17.2). It holds only the
 // response's text, and not the request. The state machine is sipgo's.
 type transaction struct {
-	*sip.ServerTx
+	forget   func()      // removes it from its table
+	accepted atomic.Bool // it outlives its state machine
 
-	mu     sync.Mutex
-	final  int
-	invite *Invite // of an INVITE outside a dialog, until its final response
-	tag    string  // ours, of such an INVITE
+	mu      sync.Mutex
+	machine *sip.ServerTx // nil once an INVITE has had its 2xx; see accept
+	expiry  *time.Timer   // from then on
+	final   int
+	invite  *Invite // of an INVITE outside a dialog, until its final response
+	tag     string  // ours, of such an INVITE
 }
 
 // texts is the flow of a transaction. Each message from the state machine carries its whole text as the body.
@@ -74,18 +79,52 @@ func (t *serverTx) respond(res *sip.Response) error {
 	}
 	if t.method == "INVITE" && res.IsSuccess() { // the dialog retransmits it, not the transaction (RFC 6026 section 7.1)
 		if err := t.flow.WriteMsg(res); err != nil {
-			t.state.Terminate()
+			t.state.machine.Terminate()
 			return err
 		}
-		return t.state.Respond(t.endpoint.servers.accepted)
+		return t.state.accept()
 	}
 	if t.once && t.state.final != 0 {
-		defer t.state.Terminate()
+		defer t.state.machine.Terminate()
 		return t.flow.WriteMsg(res)
 	}
 	text := &sip.Response{StatusCode: res.StatusCode}
 	text.SetBody(encode(res))
-	return t.state.Respond(text)
+	return t.state.machine.Respond(text)
+}
+
+// accept enters the state Accepted of RFC 6026. It only absorbs retransmissions until timer L, so the state machine, which is most of
+// a transaction's memory, is released. The lock is held.
+func (t *transaction) accept() error {
+	machine := t.machine
+	if err := machine.Err(); err != nil {
+		return err
+	}
+	t.machine, t.expiry = nil, time.AfterFunc(sip.Timer_L, t.forget)
+	t.accepted.Store(true)
+	machine.Terminate()
+	return nil
+}
+
+// retransmitted handles a copy of the request. The state machine repeats its last response.
+func (t *transaction) retransmitted() {
+	if machine := t.stateMachine(); machine != nil {
+		_ = machine.Receive(machine.Origin())
+	}
+}
+
+func (t *transaction) terminate() {
+	if machine := t.stateMachine(); machine != nil {
+		machine.Terminate()
+	} else if t.expiry.Stop() {
+		t.forget()
+	}
+}
+
+func (t *transaction) stateMachine() *sip.ServerTx {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.machine
 }
 
 func (t *transaction) answered() int {
@@ -108,19 +147,19 @@ func (t *serverTx) reject(status int, toTag string, extra ...Header) {
 // absorbACK passes the ACK of a rejection to the state machine, and consumes it, because sipgo forwards ACKs on a goroutine that blocks
 // until they are read.
 func (e *Endpoint) absorbACK(t *transaction) {
+	machine := t.stateMachine()
 	e.tasks.spawnIO(func() {
 		select {
-		case <-t.Acks():
-		case <-t.Done():
+		case <-machine.Acks():
+		case <-machine.Done():
 		}
 	})
-	_ = t.Receive(sip.NewRequest(sip.ACK, sip.Uri{}))
+	_ = machine.Receive(sip.NewRequest(sip.ACK, sip.Uri{}))
 }
 
 // serverTable holds a bounded number of server transactions (RFC 3261 section 17.2.3).
 type serverTable struct {
-	limit    int
-	accepted *sip.Response // tells a state machine that an INVITE has had its 2xx
+	limit int
 
 	mu      sync.Mutex
 	byKey   map[string]*transaction
@@ -142,7 +181,7 @@ func (s *serverTable) request(r *request) *sip.Request {
 }
 
 func newServerTable(limit int) *serverTable {
-	return &serverTable{limit: limit, accepted: &sip.Response{StatusCode: 200}, byKey: map[string]*transaction{},
+	return &serverTable{limit: limit, byKey: map[string]*transaction{},
 		invites: map[string]*transaction{}, origins: map[origin]*sip.Request{}}
 }
 
@@ -194,17 +233,24 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 		}
 		return nil, &refusal{status: 503, extra: []Header{retryAfter(pause)}}
 	}
-	t := &transaction{ServerTx: sip.NewServerTx(key, s.request(r), texts{r.flow}, silent)}
-	if err := t.Init(); err != nil {
+	t := &transaction{machine: sip.NewServerTx(key, s.request(r), texts{r.flow}, silent)}
+	if err := t.machine.Init(); err != nil {
 		return nil, &refusal{status: 500}
 	}
 	same := ""
-	t.OnTerminate(func(string, error) {
+	t.forget = func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.byKey, key)
+		if s.byKey[key] == t {
+			delete(s.byKey, key)
+		}
 		if s.invites[same] == t {
 			delete(s.invites, same)
+		}
+	}
+	t.machine.OnTerminate(func(string, error) {
+		if !t.accepted.Load() {
+			t.forget()
 		}
 	})
 	s.byKey[key], tx.state = t, t
@@ -221,6 +267,6 @@ func (s *serverTable) terminateAll() {
 	all := slices.Collect(maps.Values(s.byKey))
 	s.mu.Unlock()
 	for _, t := range all {
-		t.Terminate()
+		t.terminate()
 	}
 }

@@ -19,8 +19,8 @@ const (
 type sessionTimer struct {
 	interval  time.Duration
 	weRefresh bool      // we are the refresher
-	started   time.Time // of the last refresh
 	asked     bool      // a refresh of ours is under way
+	started   time.Time // of the last refresh
 	again     time.Time // when to retry a failed refresh, or zero
 }
 
