@@ -3,6 +3,8 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
+	"hash/maphash"
+	"slices"
 	"sync"
 )
 
@@ -13,11 +15,14 @@ type preparedWrites struct {
 
 	mu       sync.Mutex
 	prepared map[string]*sql.Stmt
-	seen     map[string]int // how often each of the others came
+	seen     map[uint64]bool // the hashes of those that came once, because their texts are long
+	due      []string        // they came twice
 }
 
+var querySeed = maphash.MakeSeed()
+
 func newPreparedWrites(db *sql.DB) *preparedWrites {
-	return &preparedWrites{db: db, prepared: map[string]*sql.Stmt{}, seen: map[string]int{}}
+	return &preparedWrites{db: db, prepared: map[string]*sql.Stmt{}, seen: map[uint64]bool{}}
 }
 
 // begin starts a transaction that uses the prepared statements.
@@ -35,12 +40,7 @@ func (w *preparedWrites) begin(ctx context.Context) (preparedTx, error) {
 func (w *preparedWrites) repeated() (queries []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for query, times := range w.seen {
-		if times > 1 {
-			queries = append(queries, query)
-			delete(w.seen, query)
-		}
-	}
+	queries, w.due = w.due, nil
 	return queries
 }
 
@@ -66,13 +66,20 @@ func (w *preparedWrites) find(query string) *sql.Stmt {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := w.prepared[query]
-	if s == nil {
-		if len(w.seen) == mostPrepared {
-			clear(w.seen)
-		}
-		w.seen[query]++
+	if s != nil || slices.Contains(w.due, query) {
+		return s
 	}
-	return s
+	hash := maphash.String(querySeed, query)
+	if w.seen[hash] && len(w.due) < mostPrepared {
+		delete(w.seen, hash)
+		w.due = append(w.due, query)
+		return nil
+	}
+	if len(w.seen) == mostPrepared {
+		clear(w.seen)
+	}
+	w.seen[hash] = true
+	return nil
 }
 
 // preparedTx is a transaction of preparedWrites.
