@@ -1,6 +1,9 @@
 package dtmf
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Method is how a digit reached us.
 type Method uint8
@@ -22,6 +25,7 @@ const (
 // Presses counts each key press of an endpoint once, although it may arrive by two or three methods. The zero value is ready for use.
 type Presses struct {
 	recent []countedPress // the oldest first
+	first  time.Time      // of the first press
 	// tonesAreCopies is set once a press has come as a tone and by another method. Tones are the least reliable one, and no longer count.
 	tonesAreCopies bool
 
@@ -30,8 +34,8 @@ type Presses struct {
 }
 
 type countedPress struct {
+	at    time.Duration // since Presses.first
 	digit Digit
-	at    time.Time
 	by    [ByTone + 1]bool
 }
 
@@ -45,17 +49,25 @@ func (s *Presses) Take(d Digit, how Method, now time.Time) bool {
 		s.tonesAreCopies = s.tonesAreCopies || p.by[ByTone]
 		return false
 	}
-	p := countedPress{digit: d, at: now}
+	if s.recent == nil {
+		s.first = now
+	}
+	p := countedPress{digit: d, at: now.Sub(s.first)}
 	p.by[how] = true
-	s.recent = append(s.recent[max(0, len(s.recent)+1-maxRecent):], p)
+	s.recent = appendRecent(s.recent, p, maxRecent)
 	return true
+}
+
+// appendRecent appends to a list of at most limit elements, and drops the oldest if it is full.
+func appendRecent[T any](list []T, newest T, limit int) []T {
+	return append(slices.Delete(list, 0, max(0, len(list)+1-limit)), newest)
 }
 
 // original returns the press that a digit is a copy of, or nil. Each method keeps the order of the presses, so the search begins after the
 // last press that has come by this one.
 func (s *Presses) original(d Digit, how Method, now time.Time) (oldest *countedPress) {
 	for i := len(s.recent) - 1; i >= 0 && !s.recent[i].by[how]; i-- {
-		if p := &s.recent[i]; p.digit == d && now.Sub(p.at) < MaxSkew {
+		if p := &s.recent[i]; p.digit == d && now.Sub(s.first)-p.at < MaxSkew {
 			oldest = p
 		}
 	}

@@ -2,6 +2,7 @@ package dtmf
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"github.com/pion/rtp"
 )
@@ -25,10 +26,11 @@ const maxKnownPresses = 16
 // In RFC 4733 the timestamp identifies a press. But many senders change it with each packet, or reuse it for several presses. So packets
 // of one digit are compared pairwise, in sending order ([packet.continues]).
 type Receiver struct {
-	known [maxKnownPresses]press // a ring, the newest before next
-	next  uint8
-	count uint8 // of the presses in known
+	known []press // the oldest first
 }
+
+// Clone returns a receiver that knows the same presses, and shares no memory with r.
+func (r *Receiver) Clone() Receiver { return Receiver{slices.Clone(r.known)} }
 
 // press holds the first and last packets seen of one key press, in sending order.
 type press struct{ first, last packet }
@@ -74,8 +76,7 @@ func (r *Receiver) Packet(h *rtp.Header, payload []byte) (Digit, Role) {
 	} else if known {
 		return 0, Overtaken
 	}
-	r.known[r.next] = press{first: p, last: p}
-	r.next, r.count = (r.next+1)%maxKnownPresses, min(r.count+1, maxKnownPresses)
+	r.known = appendRecent(r.known, press{first: p, last: p}, maxKnownPresses)
 	return Digit(digitsByCode[p.code]), Begins
 }
 
@@ -88,15 +89,19 @@ func (r *Receiver) Known(h *rtp.Header, payload []byte) (known bool) {
 }
 
 // follow finds the press that a packet belongs to, the newest first, and adds it there. age counts the presses since that one.
-func (r *Receiver) follow(p packet) (age uint8, known bool) {
-	for i := range r.count {
-		if k := &r.known[(r.next+maxKnownPresses-1-i)%maxKnownPresses]; k.first.code == p.code && k.add(p) {
-			return i, true
+func (r *Receiver) follow(p packet) (age int, known bool) {
+	if len(r.known) == 0 {
+		return 0, false
+	}
+	newest := len(r.known) - 1
+	for age := range r.known {
+		if k := &r.known[newest-age]; k.first.code == p.code && k.add(p) {
+			return age, true
 		}
 	}
 	// A relay may change the SSRC in the middle of a press.
-	k := &r.known[(r.next+maxKnownPresses-1)%maxKnownPresses]
-	if r.count > 0 && p.ssrc != k.last.ssrc && p.code == k.last.code && p.timestamp == k.last.timestamp && !k.last.end && !p.marker {
+	k := &r.known[newest]
+	if p.ssrc != k.last.ssrc && p.code == k.last.code && p.timestamp == k.last.timestamp && !k.last.end && !p.marker {
 		k.last = p
 		return 0, true
 	}

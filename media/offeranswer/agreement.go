@@ -91,9 +91,9 @@ type Media struct {
 	Remote     netip.AddrPort
 	RemoteRTCP netip.AddrPort // from RFC 3605, or one port above Remote, or with Mux equal to it
 	Mux        bool           // RTCP uses the ports of RTP (RFC 5761)
+	XR         bool           // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
 	RemoteSSRC uint32         // if the peer has signalled exactly one (RFC 5576); else 0
 	PacketTime time.Duration  // how much audio a packet that we send holds, up to codec.MaxPacketTime
-	XR         bool           // the peer wants VoIP metrics in extended reports (RFC 3611 section 5)
 	Refused    Refused        // the dialog's other streams
 	Profile    Profile        // the encryption; zero: none
 	Keys       Keys           // the peer's keys

@@ -45,7 +45,7 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	}
 	line("a=%s", m.Direction)
 	b.WriteString(others.After)
-	return b.Bytes()
+	return bytes.Clone(b.Bytes()) // a call keeps it, but not the spare capacity
 }
 
 // writeOrigin writes the lines with which each of our descriptions begins.

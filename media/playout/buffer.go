@@ -61,26 +61,26 @@ func (c Config) normal() Config {
 
 // Buffer is the receiving end of one stream. Make it with New.
 type Buffer struct {
-	config         Config
-	frame          int   // samples
-	maxJumpSamples int64 // samples of maxJump
-	bound          int64 // samples: the delay at which audio is skipped
-	shift          int   // samples of longestShift
-	native         codec.Concealer
-	recoverer      codec.Recoverer
-	sizer          codec.Sizer
-	queue          queue
-	numbers        sequence
-	conceal        concealer
-	jitter         jitter
-	stats          Stats // counts only
+	decoder               codec.Decoder
+	clockRate, sampleRate int   // as in Config
+	frame                 int   // samples
+	maxJumpSamples        int64 // samples of maxJump
+	bound                 int64 // samples: the delay at which audio is skipped
+	shift                 int   // samples of longestShift
+	native                codec.Concealer
+	recoverer             codec.Recoverer
+	sizer                 codec.Sizer
+	queue                 queue
+	numbers               sequence
+	conceal               concealer
+	jitter                jitter
+	stats                 Counts
 
 	// The sender's clock, extended to 64 bits.
 	stamped bool
 	stamp   uint32
 	time    int64 // of stamp, in its units
 
-	started     bool
 	clock       int64   // samples read since New
 	play        int64   // position of the next sample to be played, on the sender's clock
 	end         int64   // position after the last sample that was received and played
@@ -88,21 +88,21 @@ type Buffer struct {
 	filled      int     // samples in ahead
 	synthesized int     // how many of them, from the start, the codec has synthesized
 	played      int64   // sequence number of the last packet that was decoded
-	damaged     bool    // a packet after it could not be decoded
 	packet      int64   // samples of the last packet that was decoded
 	starved     int64   // samples concealed since the queue ran dry, while play did not advance
 	silent      bool    // the last frame was silence
 	pausing     bool    // no audio will follow the queued packets
+	started     bool
+	damaged     bool // a packet after played could not be decoded
+	resuming    bool // nothing has been played since Suspend
+	odd         bool // the last packet's timestamp jumped
 	dtx         dtx
 	schedule    schedule
 
-	resuming bool // nothing has been played since Suspend
-
-	late  int  // packets in a row that came too late
-	slow  int  // packets in a row that came half the bound or more after the base
-	odd   bool // the last packet's timestamp jumped
-	wait  int  // frames before the delay may be shifted again
-	tried int  // frames for which a shift was wanted and found no good place
+	late  int32 // packets in a row that came too late
+	slow  int32 // packets in a row that came half the bound or more after the base
+	wait  int32 // frames before the delay may be shifted again
+	tried int32 // frames for which a shift was wanted and found no good place
 	loud  float64
 
 	delay estimator // the last, see Warm
@@ -112,7 +112,8 @@ type Buffer struct {
 func New(config Config) *Buffer {
 	c := config.normal()
 	b := &Buffer{
-		config: c, frame: int(samples(Frame, c.SampleRate)), maxJumpSamples: samples(maxJump, c.SampleRate),
+		decoder: c.Decoder, clockRate: c.ClockRate, sampleRate: c.SampleRate,
+		frame: int(samples(Frame, c.SampleRate)), maxJumpSamples: samples(maxJump, c.SampleRate),
 		queue: newQueue(c.BitRate),
 		bound: samples(c.MaxDelay+Frame, c.SampleRate), shift: int(samples(longestShift, c.SampleRate)),
 		delay: newEstimator(c.SampleRate, c.MinDelay, c.MaxDelay), conceal: newConcealer(c.SampleRate),
@@ -142,7 +143,7 @@ func (b *Buffer) Push(number uint16, timestamp uint32, payload []byte, arrival t
 	if !ok {
 		return
 	}
-	b.jitter.observe(timestamp, arrival, b.config.ClockRate)
+	b.jitter.observe(timestamp, arrival, b.clockRate)
 	if len(payload) == 0 || len(payload) > maxPayload {
 		b.stats.Malformed++
 		return
@@ -205,7 +206,7 @@ func (b *Buffer) Pause(number uint16) {
 // Pass counts an audio packet that is forwarded instead of played, for Stats and Report.
 func (b *Buffer) Pass(number uint16, timestamp uint32, arrival time.Duration) {
 	if _, ok := b.count(number); ok {
-		b.jitter.observe(timestamp, arrival, b.config.ClockRate)
+		b.jitter.observe(timestamp, arrival, b.clockRate)
 	}
 }
 
@@ -261,14 +262,14 @@ func (b *Buffer) extend(timestamp uint32) int64 { return b.time + int64(int32(ti
 
 // inSamples converts an extended timestamp.
 func (b *Buffer) inSamples(at int64) int64 {
-	if b.config.SampleRate == b.config.ClockRate {
+	if b.sampleRate == b.clockRate {
 		return at
 	}
-	position := at * int64(b.config.SampleRate)
+	position := at * int64(b.sampleRate)
 	if position < 0 {
-		position -= int64(b.config.ClockRate) - 1 // division towards minus infinity
+		position -= int64(b.clockRate) - 1 // division towards minus infinity
 	}
-	return position / int64(b.config.ClockRate)
+	return position / int64(b.clockRate)
 }
 
 // start sets the timeline so that the packet plays after the target delay.

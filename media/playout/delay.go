@@ -21,12 +21,12 @@ type estimator struct {
 
 	minima    [baseWindows]int64 // least transit in each of the last seconds
 	known     [baseWindows]bool
-	window    int
 	windowEnd int64 // on the buffer's clock
 	base      int64
 	based     bool
+	window    uint8
+	scale     float32 // grows with each packet, so that all before it weigh less
 
-	scale    float32          // grows with each packet, so that all before it weigh less
 	origin   int64            // the base that weight counts from; follows base in whole buckets
 	required int64            // the target
 	weight   [buckets]float32 // share of packets by how much above origin they are, times scale

@@ -216,10 +216,10 @@ func (b *Buffer) decode(n int) {
 // try decodes the first packet. It returns how many samples there are: 0 if it could not be
 // decoded.
 func (b *Buffer) try(into []int16) int {
-	if b.config.Decoder == nil {
+	if b.decoder == nil {
 		return 0
 	}
-	got, err := b.config.Decoder.Decode(into, b.queue.payload(b.queue.front()))
+	got, err := b.decoder.Decode(into, b.queue.payload(b.queue.front()))
 	if err != nil || got < 0 || got > len(into) {
 		return 0
 	}
@@ -240,7 +240,7 @@ func (b *Buffer) took(got int) {
 
 // enlarge makes room for the longest packets, for a codec that cannot report their length. It returns false if there already is room.
 func (b *Buffer) enlarge() bool {
-	need := int(samples(Frame+longestShift+longest, b.config.SampleRate))
+	need := int(samples(Frame+longestShift+longest, b.sampleRate))
 	if b.sizer != nil || len(b.ahead) >= need {
 		return false
 	}
@@ -253,7 +253,7 @@ func (b *Buffer) enlarge() bool {
 // room returns the buffer for decoding a payload of that size.
 func (b *Buffer) room(octets int) []int16 {
 	if b.sizer != nil {
-		most := samples(longest, b.config.SampleRate)
+		most := samples(longest, b.sampleRate)
 		need := b.filled + min(b.sizer.Samples(octets), int(most))
 		if need > len(b.ahead) {
 			more := make([]int16, max(need, 2*b.frame))

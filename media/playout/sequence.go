@@ -21,7 +21,6 @@ const (
 
 // sequence follows the sequence numbers of one stream.
 type sequence struct {
-	started  bool
 	first    int64 // extended by the cycles, as all here
 	highest  int64
 	seen     [2]uint64      // bit i: highest-i has come
@@ -31,6 +30,7 @@ type sequence struct {
 	distinct int64          // without
 	expect   uint16         // follows the last stray
 	strayed  bool
+	started  bool
 	before   int64 // lost in the streams before this one
 
 	reportedExpected, reportedReceived int64 // at the last report

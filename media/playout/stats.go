@@ -6,8 +6,8 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// Stats covers all streams since New.
-type Stats struct {
+// Counts cover all streams since New.
+type Counts struct {
 	// Packets.
 	Received  uint64 // duplicates included
 	Lost      uint64 // not come yet, or never
@@ -26,6 +26,11 @@ type Stats struct {
 
 	// Audio inserted and removed to change the delay, outside silence.
 	Stretched, Shortened time.Duration
+}
+
+// Stats are the counts, and the present timing.
+type Stats struct {
+	Counts
 
 	Delay  time.Duration // between a packet's earliest arrival and its play
 	Target time.Duration // the target of Delay
@@ -43,13 +48,13 @@ type Report struct {
 
 // Stats is a snapshot.
 func (b *Buffer) Stats() Stats {
-	s := b.stats
+	s := Stats{Counts: b.stats}
 	s.Lost = uint64(b.numbers.lost())
 	// Audio concealed while the queue is empty does not count as delay yet.
 	s.Delay = b.duration(max(0, b.latency()-b.starved))
 	s.Target = b.duration(b.target())
 	s.Packet = b.duration(b.packet)
-	s.Jitter = time.Duration(b.jitter.value>>4) * time.Second / time.Duration(b.config.ClockRate)
+	s.Jitter = time.Duration(b.jitter.value>>4) * time.Second / time.Duration(b.clockRate)
 	return s
 }
 
@@ -63,7 +68,7 @@ func (b *Buffer) Report() Report {
 }
 
 func (b *Buffer) duration(n int64) time.Duration {
-	return time.Duration(n) * time.Second / time.Duration(b.config.SampleRate)
+	return time.Duration(n) * time.Second / time.Duration(b.sampleRate)
 }
 
 // jitter is the estimate of RFC 3550 appendix A.8.

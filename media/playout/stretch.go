@@ -19,7 +19,7 @@ func (b *Buffer) stretch(pcm []int16) bool {
 		b.wait--
 		return false
 	}
-	perMs := int64(b.config.SampleRate / 1000)
+	perMs := int64(b.sampleRate / 1000)
 	surplus := b.latency() - b.target()
 	// A schedule is met exactly. The last few milliseconds hold no pitch period, so they wait for quiet audio.
 	trim := b.schedule.set && surplus > 0 && surplus <= tooLong*perMs
@@ -81,7 +81,7 @@ func (b *Buffer) quiet() bool {
 // period finds an inaudible shift of the next frame, in samples: a multiple of its pitch period.
 func (b *Buffer) period(inNeed bool) (lag int, ok bool) {
 	least := b.shift / 2
-	lag, correlation := similarity(b.ahead[:b.frame], least, b.shift, b.shift, max(1, b.config.SampleRate/4000))
+	lag, correlation := similarity(b.ahead[:b.frame], least, b.shift, b.shift, max(1, b.sampleRate/4000))
 	return lag, correlation > goodPlace || inNeed && correlation > fairPlace || b.tried > maxSearchFrames
 }
 

@@ -6,7 +6,8 @@ import "github.com/conclave-voice/conclave/media/codec"
 type packer struct {
 	encoder   codec.Encoder
 	perPacket int     // samples
-	samples   []int16 // room for the pending samples and one frame; at most codec.MaxPacketTime plus FrameTime
+	room      int     // for the pending samples and one frame; at most codec.MaxPacketTime plus FrameTime
+	samples   []int16 // see buffer
 	pending   int     // samples not yet encoded
 }
 
@@ -17,14 +18,21 @@ func (p *packer) resize(perPacket, frame int) {
 	if perPacket%frame != 0 {
 		room += frame // the last frame of a packet begins the next one, too
 	}
-	if len(p.samples) < max(room, frame) {
-		samples := make([]int16, max(room, frame))
-		copy(samples, p.samples[:p.pending])
-		p.samples = samples
+	p.room = max(p.room, room, frame)
+	if perPacket != frame {
+		p.buffer() // so that no tick allocates
 	}
 }
 
-func (p *packer) add(pcm []int16) { p.pending += copy(p.samples[p.pending:], pcm) }
+// buffer returns the samples. They are allocated on demand, because a packet of one frame, which is usual, needs none.
+func (p *packer) buffer() []int16 {
+	if len(p.samples) < p.room {
+		p.samples = append(p.samples, make([]int16, p.room-len(p.samples))...)
+	}
+	return p.samples
+}
+
+func (p *packer) add(pcm []int16) { p.pending += copy(p.buffer()[p.pending:], pcm) }
 
 // drop discards the pending samples.
 func (p *packer) drop() { p.pending = 0 }

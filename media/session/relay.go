@@ -47,7 +47,7 @@ func NewRelay(a, b *Session, passed *atomic.Uint64) *Relay {
 func endOf(s *Session) end {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return end{Session: s, taken: s.events}
+	return end{Session: s, taken: s.events.Clone()}
 }
 
 // Pressed returns the latest digits forwarded from the first session to the second. They were lost if that was already dead.

@@ -99,10 +99,10 @@ type encoding struct {
 	kind   Kind    // selects the usable Shared encodings
 	pauses bool    // see codec.Format.UsesDTX
 	memory bool    // the codec is stateful
+	marker bool    // the next packet is the first after a pause
+	step   uint32  // RTP timestamp units per packet
 	shared *Shared // the source of the last packets sent; nil: pack
 	header rtp.Header
-	marker bool          // the next packet is the first after a pause
-	step   uint32        // RTP timestamp units per packet
 	rest   int           // see pacingSamples
 	due    time.Duration // send time of the last relayed packet, if paced
 	splice splice        // for relayed packets

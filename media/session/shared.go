@@ -161,8 +161,10 @@ func (sh *Shared) handBack(to *packer) {
 	if !sh.closed {
 		copyState(to.encoder, sh.pack.encoder)
 	}
-	n := copy(to.samples[:to.pending], sh.pack.samples[:sh.pack.pending])
-	clear(to.samples[n:to.pending])
+	if to.pending > 0 {
+		pending := to.buffer()[:to.pending]
+		clear(pending[copy(pending, sh.pack.samples[:sh.pack.pending]):])
+	}
 }
 
 func (sh *Shared) copyState(to codec.Encoder) {

@@ -48,6 +48,7 @@ type source struct {
 	peer      Peer
 	sure      bool           // the SDP's address is confirmed, see certain
 	exact     bool           // only the signalled address is accepted
+	hadPath   bool           // as of the last negotiation; see HadPath
 	left      time.Duration  // of Peer.ConsentTimeout
 	looked    time.Duration  // when left was last updated
 	signalled netip.AddrPort // from the SDP; unspecified if unusable
@@ -58,10 +59,9 @@ type source struct {
 	candidateAt   time.Duration // when its last packet came
 	candidateSSRC uint32
 	candidateSeq  uint16
-	candidateRun  int
+	candidateRun  uint16
 
 	excluded []Sender // are never learned
-	hadPath  bool     // as of the last negotiation; see HadPath
 }
 
 // arm starts a new round after an offer/answer whose peer is at signalled.

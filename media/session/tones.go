@@ -44,7 +44,7 @@ type tones struct {
 	fax        bool          // it has sent a fax signal, and no digit since; known only while the route of its bridge is monitored
 	events     uint8         // the presses that have come as events, up to watchedKeys
 	watchUntil time.Duration // see watchTime
-	finder     *toneFinder   // nil until first needed
+	finder     *toneFinder   // nil unless packets are searched
 }
 
 // SearchTones sets when the session looks for tones that it has no other reason to expect.
@@ -102,6 +102,8 @@ func (s *Session) searchesTones(now time.Duration) bool {
 func (s *Session) findTones(p *rtp.Packet, now time.Duration) {
 	if s.decode.law != nil && s.searchesTones(now) {
 		s.searchPacket(p, now)
+	} else {
+		s.tones.finder = nil // most peers are searched only while they enter a code
 	}
 }
 

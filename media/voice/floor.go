@@ -17,8 +17,8 @@ type floor struct {
 	full    int // windows of past that hold something
 	next    int // the one that is written next
 	least   float32
-	counted int // frames in the current window
 	level   float32
+	counted int // frames in the current window
 }
 
 func newFloor() floor { return floor{level: unknown} }

@@ -1,6 +1,9 @@
 package warm
 
-import "unsafe"
+import (
+	"math"
+	"unsafe"
+)
 
 const (
 	// ahead is how many steps before their use pieces are fetched: those of some three callers.
@@ -15,30 +18,39 @@ type Trail struct {
 	at    int
 }
 
-// step is a piece of memory. It has no pointer, so it keeps nothing alive.
-type step struct{ address, size uintptr }
+// step is a piece of memory: its size above its address. It has no pointer, so it keeps nothing alive.
+type step uint64
+
+// addressBits suffice for Go's heap. A wrong address would only waste a prefetch.
+const addressBits = 48
+
+func stepOf(address unsafe.Pointer, size uintptr) step {
+	return step(min(size, math.MaxUint16))<<addressBits | step(uintptr(address))&(1<<addressBits-1)
+}
+
+func (s step) prefetch() { prefetch(uintptr(s&(1<<addressBits-1)), uintptr(s>>addressBits)) }
 
 // Use notes that what p points to is used now.
 func Use[T any](t *Trail, p *T) {
 	if p != nil {
-		t.pass(step{uintptr(unsafe.Pointer(p)), unsafe.Sizeof(*p)})
+		t.pass(stepOf(unsafe.Pointer(p), unsafe.Sizeof(*p)))
 	}
 }
 
 // UseBefore is Use for the fields of p that come before one of them.
 func UseBefore[T, F any](t *Trail, p *T, field *F) {
-	t.pass(step{uintptr(unsafe.Pointer(p)), uintptr(unsafe.Pointer(field)) - uintptr(unsafe.Pointer(p))})
+	t.pass(stepOf(unsafe.Pointer(p), uintptr(unsafe.Pointer(field))-uintptr(unsafe.Pointer(p))))
 }
 
 // UseSlice is Use for the elements of s.
 func UseSlice[T any](t *Trail, s []T) {
 	var element T
-	t.pass(step{uintptr(unsafe.Pointer(unsafe.SliceData(s))), uintptr(len(s)) * unsafe.Sizeof(element)})
+	t.pass(stepOf(unsafe.Pointer(unsafe.SliceData(s)), uintptr(len(s))*unsafe.Sizeof(element)))
 }
 
 func (t *Trail) pass(s step) {
 	if next := t.at + ahead; next < len(t.steps) {
-		prefetch(t.steps[next].address, t.steps[next].size)
+		t.steps[next].prefetch()
 	}
 	switch {
 	case t.at < len(t.steps):
