@@ -188,7 +188,7 @@ func maxPerMinute(p store.Price) money.Amount {
 }
 
 // Answered starts charging for the call at the given time. by is the carrier that carries it.
-func (s *Stay) Answered(ctx context.Context, at time.Time, by store.Carriage) {
+func (s *Stay) Answered(ctx context.Context, at time.Time, by *store.Carriage) {
 	p := s.Participant
 	p.JoinedAt, p.Steady, p.Carriage = at, store.Steady(at), by
 	s.become(ctx, p)
@@ -218,7 +218,7 @@ func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 	p.Steady, p.Concealed, p.User, p.Gaps = store.Steady(p.JoinedAt), call.Concealed, call.User, call.Gaps
 	var g granted
 	var err error
-	leg := store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: call.Rate}
+	leg := store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: new(call.Rate)}
 	if s.service.external.Decide {
 		p.Rate, p.Waited = freeRate(s.Account, store.ServiceConferencing), 0
 		session := p
@@ -274,13 +274,16 @@ func (s *Stay) Exit(ctx context.Context) {
 	s.reportConference(Elsewhere.Stop, store.CauseRefused)
 	s.granted = granted{}
 	p := s.Participant
-	p.ConferenceID, p.Opened, p.JoinedAt, p.Rate, p.Leg, p.Waited = "", nil, p.Leg.Since, p.Leg.Rate, store.Leg{}, 0
+	p.ConferenceID, p.Opened, p.JoinedAt, p.Rate, p.Leg, p.Waited = "", nil, p.Leg.Since, *p.Leg.Rate, store.Leg{}, 0
 	p.Steady = store.Steady(p.JoinedAt)
 	s.become(ctx, p)
 }
 
 // carried adds the carrier's cost to the record of an outbound call. A carrier charges for our outages too.
-func carried(x *store.XDR, by store.Carriage, began time.Time) {
+func carried(x *store.XDR, by *store.Carriage, began time.Time) {
+	if by == nil {
+		return
+	}
 	x.Carrier = by.Carrier
 	if by.Currency == "" {
 		return

@@ -51,7 +51,7 @@ func (w *world) call() *Stay {
 	stay, err := w.service.AuthorizeCall(w.t.Context(), w.called(person), w.room.Name, false)
 	w.must(err)
 	w.clock.Advance(10 * time.Second)
-	carriage := store.Carriage{Carrier: "Example", Currency: "USD", Rate: store.Rate{Price: store.Price{PerMinute: 10_000, First: time.Second, Next: time.Second}}}
+	carriage := &store.Carriage{Carrier: "Example", Currency: "USD", Rate: store.Rate{Price: store.Price{PerMinute: 10_000, First: time.Second, Next: time.Second}}}
 	stay.Answered(w.t.Context(), w.clock.Now(), carriage)
 	return stay
 }
@@ -194,7 +194,7 @@ func TestTwoCallsFitTheBalance(t *testing.T) {
 		stay, err := w.service.AuthorizeCall(t.Context(), w.called(person), "two", true)
 		w.must(err)
 		w.clock.Advance(5 * time.Second)
-		stay.Answered(t.Context(), w.clock.Now(), store.Carriage{})
+		stay.Answered(t.Context(), w.clock.Now(), nil)
 		calls = append(calls, stay)
 	}
 	began, over := w.clock.Now(), false

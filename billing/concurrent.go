@@ -25,7 +25,7 @@ func (s *Stay) admitOffline(ctx context.Context) error {
 // count records that this node has the stay, if it is a call that counts toward the limit.
 func (s *Stay) count() {
 	p := s.Participant
-	if p.CalledOut && (p.Rate.Service == store.ServiceOutgoing || p.Leg.Rate.Service == store.ServiceOutgoing) {
+	if p.CalledOut && (p.Rate.Service == store.ServiceOutgoing || !p.Leg.IsZero() && p.Leg.Rate.Service == store.ServiceOutgoing) {
 		s.service.calls.put(s, s.meter.start, s.service.clock.Now())
 	}
 }

@@ -55,7 +55,7 @@ func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
 	if credit := s.service.credit; credit != nil {
 		credit.ended(s.Participant.ID, 0)
 	}
-	s.copied.forget(s)
+	s.forgetCopy()
 	s.service.refuse(s.Participant)
 }
 

@@ -114,7 +114,7 @@ func TestRADIUSSessionsOfCalls(t *testing.T) {
 		stay.Settle(w.clock.Now(), store.CauseHangup, nil)
 		w.settled()
 	}
-	answer := func(stay *Stay) *Stay { stay.Answered(ctx, w.clock.Now(), store.Carriage{}); return stay }
+	answer := func(stay *Stay) *Stay { stay.Answered(ctx, w.clock.Now(), nil); return stay }
 
 	expect(outgoingSession+" Stop 0")(w.service.AuthorizeCall(ctx, w.called(person), "", false)).Unanswered(w.clock.Now(), store.CauseBusy)
 	w.settled()

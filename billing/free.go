@@ -51,7 +51,7 @@ func (s *Service) AnsweredHere(ctx context.Context, st StayState, by store.Parti
 	p.User = cmp.Or(p.User, by.User)
 	stay := &Stay{Participant: p, Account: st.Account.account(), RoomName: st.RoomName, service: s, callGrant: st.CallGrant,
 		meter: NewMeter(s.policy, p, 0)}
-	stay.Answered(ctx, at, store.Carriage{})
+	stay.Answered(ctx, at, nil)
 	return stay
 }
 

@@ -46,10 +46,10 @@ func TestGapsCountOnceBesideWaitingAndNotForTheCarrier(t *testing.T) {
 	price := store.Price{PerMinute: 60 * money.Unit, First: time.Second, Next: time.Second}
 	p := store.Participant{
 		JoinedAt: at(30), Rate: store.Rate{Price: price}, FreeTime: store.FreeTime{Waited: 20 * time.Second},
-		Leg:  store.Leg{ID: "leg", Since: at(0), Rate: store.Rate{Service: store.ServiceOutgoing, Price: price}},
+		Leg:  store.Leg{ID: "leg", Since: at(0), Rate: &store.Rate{Service: store.ServiceOutgoing, Price: price}},
 		Gaps: store.Gaps{{From: at(5), Until: at(15)}, {From: at(40), Until: at(70)}},
 	}
-	p.Carriage = store.Carriage{Rate: p.Leg.Rate, Currency: "EUR"}
+	p.Carriage = &store.Carriage{Rate: *p.Leg.Rate, Currency: "EUR"}
 	x := record(p, "", at(100), store.CauseHangup, hclog.Default())
 	if x.Waited != 10*time.Second || x.Amount != 30*money.Unit || x.Leg.Amount != 60*money.Unit || x.Leg.Cost != 100*money.Unit {
 		t.Errorf("waited %v; the stay costs %s, the call %s, and the carrier %s", x.Waited, x.Amount, x.Leg.Amount, x.Leg.Cost)

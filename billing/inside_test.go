@@ -42,7 +42,7 @@ func TestCallsInside(t *testing.T) {
 		if err != nil {
 			return
 		}
-		stay.Answered(t.Context(), w.clock.Now(), store.Carriage{})
+		stay.Answered(t.Context(), w.clock.Now(), nil)
 		w.clock.Advance(10 * time.Second)
 		stay.Settle(w.clock.Now(), store.CauseHangup, nil)
 		w.settled()

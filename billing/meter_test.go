@@ -249,7 +249,7 @@ func drawStay(t *rapid.T, unit time.Duration) store.Participant {
 	p := stayFor(drawPrice(t))
 	if rapid.Bool().Draw(t, "leg") {
 		since := began.Add(-time.Duration(rapid.IntRange(0, 600).Draw(t, "answered")) * unit)
-		p.Leg = store.Leg{ID: "leg", Since: since, Rate: store.Rate{Price: drawPrice(t)}}
+		p.Leg = store.Leg{ID: "leg", Since: since, Rate: &store.Rate{Price: drawPrice(t)}}
 	}
 	if rapid.Bool().Draw(t, "waited") {
 		p.Waited = time.Duration(rapid.IntRange(1, 600).Draw(t, "for")) * time.Second

@@ -30,22 +30,22 @@ type mirrorCopy struct {
 	user        string
 }
 
-func (c *mirrorCopy) update(s *Stay, now time.Time) {
+func (s *Stay) updateCopy(now time.Time) {
 	mirror, p := s.service.mirror, &s.Participant
 	if mirror == nil || s.unpaid {
 		return
 	}
 	current := mirrorCopy{mirror.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.Gaps.Total(), p.ConferenceID, p.User.Key}
-	if current != *c {
-		*c = current
-		mirror.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,
+	if s.copied == nil || current != *s.copied {
+		s.copied = new(current)
+		mirror.Open(store.OpenStay{Participant: reserving(*p, current.reserved), RoomName: s.RoomName, Reserved: current.reserved,
 			Lasted: now.Sub(s.meter.start)})
 	}
 }
 
-// forget is for a stay that ends here without a usage record.
-func (c *mirrorCopy) forget(s *Stay) {
-	if c.round != 0 {
+// forgetCopy is for a stay that ends here without a usage record.
+func (s *Stay) forgetCopy() {
+	if s.copied != nil && s.copied.round != 0 {
 		s.service.mirror.Forget(s.Participant.ID)
 	}
 }

@@ -93,7 +93,7 @@ func TestTwoCallsShareTheOfflineCredit(t *testing.T) {
 	for range 2 {
 		stay, err := i.service.AuthorizeCall(t.Context(), i.called(person), "two", true)
 		i.must(err)
-		stay.Answered(t.Context(), i.clock.Now(), store.Carriage{})
+		stay.Answered(t.Context(), i.clock.Now(), nil)
 		calls = append(calls, stay)
 	}
 	if i.last(175*time.Second, calls...) || !i.last(time.Minute, calls...) {
@@ -182,13 +182,13 @@ func TestCallMovesInAnOutage(t *testing.T) {
 		stay, err := i.service.AuthorizeCall(t.Context(), i.called(person), i.room.Name, false)
 		i.must(err)
 		if !c.ringing {
-			stay.Answered(t.Context(), i.clock.Now(), store.Carriage{})
+			stay.Answered(t.Context(), i.clock.Now(), nil)
 		}
 		moved, err := other.service.Resume(t.Context(), stay.State(i.clock.Now()), i.clock.Now(), other.run.Place, other.run.Incarnation)
 		i.must(err)
 		stay.HandedOver()
 		if c.ringing {
-			moved.Answered(t.Context(), i.clock.Now(), store.Carriage{})
+			moved.Answered(t.Context(), i.clock.Now(), nil)
 		}
 		if here, there := i.service.Usage(i.account.ID), other.service.Usage(i.account.ID); here.Calls != 0 || there.Calls != 1 {
 			t.Errorf("%+v: counted as %+v and %+v", c, here, there)

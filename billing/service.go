@@ -187,8 +187,8 @@ func (s *Service) price(ctx context.Context, p *store.Participant, account store
 	if err == nil && !p.Leg.Since.IsZero() {
 		// Measured now, so that the duration survives a clock step, wherever the stay ends.
 		p.Leg.Since = p.JoinedAt.Add(-lasted(p.Leg.Since, p.JoinedAt))
-		p.Leg.ID = store.NewParticipantID()
-		p.Leg.Rate, err = s.rateFor(ctx, account, store.ServiceIncoming, n.Number, p.Called, p.Leg.Since)
+		p.Leg.ID, p.Leg.Rate = store.NewParticipantID(), new(store.Rate)
+		*p.Leg.Rate, err = s.rateFor(ctx, account, store.ServiceIncoming, n.Number, p.Called, p.Leg.Since)
 		if errors.Is(err, store.ErrNotFound) {
 			p.Leg, err = store.Leg{}, nil
 		}

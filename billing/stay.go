@@ -24,15 +24,15 @@ type Stay struct {
 	meter       *Meter
 	known       money.Amount // confirmed by the store
 	refusal     error        // set if the store refused the last extension
+	lack        error        // why the last extension was refused; nil: it was not
 	siteAnswer  *siteAnswer  // the last one, in an outage
 	scores      *scores      // for the record; nil until the stay ends
+	copied      *mirrorCopy  // nil until the stay has a copy
 	offline     bool         // it has exceeded its reservation in the store
 	closed      bool         // settled elsewhere, because this node was declared lost
-	lack        error        // why the last extension was refused; nil: it was not
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
 	newGaps     bool         // see StoreGaps
-	copied      mirrorCopy
 
 	// The sessions at an external billing system.
 	callStarted bool      // this node has sent the call's Start record
@@ -73,7 +73,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 	for {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
-			s.copied.update(s, now)
+			s.updateCopy(now)
 			s.countOffline(now)
 			if a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
 				s.service.alarm(ctx, s.Account, calledNumber(s.Participant), store.ErrCallsADay)

@@ -70,7 +70,7 @@ func (s *Stay) disown(e ending.Evidence) store.XDR {
 // HandedOver ends the stay at this node without a record, because another node has resumed it.
 func (s *Stay) HandedOver() {
 	s.service.calls.remove(s)
-	s.copied.forget(s)
+	s.forgetCopy()
 }
 
 // Resume continues a stay whose call has failed over to this node. From now on it is metered and settled here, and later writes of

@@ -68,7 +68,7 @@ func record(p store.Participant, roomName string, at time.Time, cause store.Rele
 // legRecord rates the voice call that ended with the stay x.
 func legRecord(p store.Participant, x store.XDR, logger hclog.Logger) *store.XDR {
 	leg := x
-	leg.ID, leg.Service, leg.Rate, leg.Waited = p.Leg.ID, p.Leg.Rate.Service, p.Leg.Rate, 0
+	leg.ID, leg.Service, leg.Rate, leg.Waited = p.Leg.ID, p.Leg.Rate.Service, *p.Leg.Rate, 0
 	leg.StartedAt = x.StartedAt.Add(-lasted(p.Leg.Since, p.JoinedAt))
 	leg.Duration = p.Gaps.Served(leg.StartedAt, x.EndedAt.Sub(leg.StartedAt)).Truncate(time.Second)
 	var err error
@@ -89,7 +89,7 @@ func zeroRecord(p store.Participant, roomName string, at time.Time, cause store.
 	x.Provisional = true
 	if !p.Leg.IsZero() {
 		leg := x
-		leg.ID, leg.Service, leg.Rate = p.Leg.ID, p.Leg.Rate.Service, p.Leg.Rate
+		leg.ID, leg.Service, leg.Rate = p.Leg.ID, p.Leg.Rate.Service, *p.Leg.Rate
 		if leg.Service == store.ServiceOutgoing {
 			leg.Caller, leg.Called = x.Called, x.Caller
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/video/sfu"
@@ -59,13 +60,13 @@ type view struct {
 	next      *Spec // where a bridge's remaining party goes, or nil
 	failure   roster.TransferFailure
 	transfer  *Attempt
-	parties   roster.Parties
-	partners  roster.Parties // see Conference.partners
-	heard     int64          // the number of the last event, if another node is the focus
-	keyed     int64          // the number of the last DTMF digit passed in a bridge
-	over      time.Time      // when another conference replaced it, or zero
-	followed  time.Time      // since when this node follows it, if another node is the focus
-	continues bool           // its merge was called off
+	parties   intern.Value[roster.Parties]
+	partners  intern.Value[roster.Parties] // see Conference.partners
+	heard     int64                        // the number of the last event, if another node is the focus
+	keyed     int64                        // the number of the last DTMF digit passed in a bridge
+	over      time.Time                    // when another conference replaced it, or zero
+	followed  time.Time                    // since when this node follows it, if another node is the focus
+	continues bool                         // its merge was called off
 }
 
 // branchUpdate is a roster update as a branch receives it.
@@ -250,9 +251,9 @@ func (b *Branch) follow(v *view, n branchUpdate) {
 func (b *Branch) take(v *view, n branchUpdate) {
 	v.continues = (v.continues || v.homeward) && !n.leaving
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
-	v.transfer, v.partners = n.transfer, n.partners
+	v.transfer, v.partners = n.transfer, intern.Of(n.partners)
 	if !v.promoted() {
-		v.parties = n.parties
+		v.parties.Set(n.parties)
 	}
 	if v != b.last() || v.promoted() {
 		n.events = slices.DeleteFunc(slices.Clone(n.events), isMove)
@@ -350,7 +351,7 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 		if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {
 			return roster.Mode{} // the main conference may yet send it to its lobby
 		}
-		m := b.views[i].parties.Restrict(id, r.Mode(id))
+		m := b.views[i].parties.Get().Restrict(id, r.Mode(id))
 		if m.Group != 0 && m.Group.Round() != round {
 			return roster.Mode{} // the room with that number now has other members
 		}

@@ -89,10 +89,11 @@ func (c *Caller) StateUpdates() <-chan *roster.ParticipantState { return c.state
 func (c *Caller) publishState() {
 	st, in := c.view.roster.StateOf(c.id)
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
-	st.Bridge = roster.BridgeState{Transfer: c.view.transfer, Peer: c.view.parties.Other(c.id)}
+	bridge := roster.BridgeState{Transfer: c.view.transfer, Peer: c.view.parties.Get().Other(c.id)}
 	if c.branch.policy.FromCall {
-		st.Bridge.Partner = partnerOf(c)
+		bridge.Partner = partnerOf(c)
 	}
+	st.Bridge.Set(bridge)
 	if !in || c.lastState != nil && st == *c.lastState {
 		return
 	}

@@ -25,9 +25,9 @@ type Conference struct {
 	host   *Host
 	room   *Spec
 	policy Policy
-	alone  bool // this node issued the epoch itself; see Admission
-	row    store.Conference
-	view   *view // the branch's view of it
+	alone  bool              // this node issued the epoch itself; see Admission
+	row    *store.Conference // immutable, and shared with the stays
+	view   *view             // the branch's view of it
 	chat   chat
 
 	opened  chan struct{} // closed when it is stored, or openErr is set
@@ -69,7 +69,7 @@ func newConference(h *Host, a Admission) *Conference {
 	room, v := a.Room, newView(h.config.Place)
 	return &Conference{
 		host: h, room: &room, policy: PolicyOf(room), alone: a.Alone, view: v, branch: newBranch(h, &room, a.Language, v),
-		row: store.Conference{
+		row: &store.Conference{
 			ID: store.NewConferenceID(), RoomID: room.ID, CustomerID: room.CustomerID, AccountID: room.AccountID,
 			RoomName: room.Name, Kind: a.Kind, Focus: h.config.Place, Incarnation: h.config.Incarnation,
 			Epoch: a.Epoch, StartedAt: h.config.Clock.Now().UTC(), TwoParty: PolicyOf(room).TwoParty,
@@ -81,7 +81,7 @@ func newConference(h *Host, a Admission) *Conference {
 
 // ID returns the conference's id. Row returns its database record.
 func (c *Conference) ID() store.ConferenceID { return c.row.ID }
-func (c *Conference) Row() store.Conference  { return c.row }
+func (c *Conference) Row() store.Conference  { return *c.row }
 
 // Room returns the room as it was when the conference started. The value is shared and must not be modified.
 func (c *Conference) Room() *Spec { return c.room }
@@ -106,7 +106,7 @@ func (c *Conference) Finished() bool {
 // open records the conference and starts its mixer.
 func (c *Conference) open(ctx context.Context) {
 	defer close(c.opened)
-	opening := func() error { return c.host.config.Store.OpenConference(ctx, c.row) }
+	opening := func() error { return c.host.config.Store.OpenConference(ctx, *c.row) }
 	err := contain.Do("conference", c.host.config.Logger, opening)
 	if !store.Answered(err) && c.room.Forward.Emergency() != nil {
 		c.host.config.Logger.Error("recording the bridge of an emergency call failed; the call goes on", "error", err)
@@ -318,7 +318,7 @@ func (c *Conference) writeEnd(at time.Time, reason string) {
 		},
 		Done: func() {
 			if c.host.config.Closed != nil {
-				c.host.config.Closed(c.row)
+				c.host.config.Closed(*c.row)
 			}
 			c.host.forget(c)
 			close(c.closed)
@@ -349,7 +349,7 @@ func (c *Conference) record(events []roster.Event) {
 
 func (c *Conference) reportEvents(events []roster.Event) {
 	if tell := c.host.config.OnEvents; tell != nil {
-		tell(c.row, events)
+		tell(*c.row, events)
 	}
 }
 
@@ -488,3 +488,6 @@ func (c *Conference) releaseAll(cause store.ReleaseCause, reason string) {
 		c.finish(reason)
 	}
 }
+
+// SharedRow is Row without a copy, for stays that keep it. It must not be modified.
+func (c *Conference) SharedRow() *store.Conference { return c.row }

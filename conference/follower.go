@@ -154,7 +154,7 @@ func (c *Conference) nextUpdate(f *follower) (n Update, more bool) {
 		f.busy = false
 		return n, false
 	}
-	n = Update{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
+	n = Update{Conference: *c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
 		Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
 	n.Transfer, n.Parties, n.Partners = c.ringingTransfer(), c.parties(), c.partners()
 	n.Failure, n.Unwatched = c.transferFailure(), c.policy.TwoParty && !c.watched

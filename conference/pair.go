@@ -130,8 +130,8 @@ func (c *Conference) parties() (both roster.Parties) {
 	}
 	for i, m := range c.roster.Members() {
 		if s := c.seats[m.ID]; s != nil {
-			both[i] = roster.PartyOf(m.ID, s.ingress, s.identity)
-			both[i].Leg = s.leg
+			both[i] = roster.PartyOf(m.ID, s.ingress, *s.identity)
+			both[i].Leg = s.leg.Get()
 		}
 	}
 	return both
@@ -143,9 +143,9 @@ func (c *Conference) represent(id store.ParticipantID, as roster.Party) error {
 	if s == nil {
 		return roster.ErrNotIn
 	}
-	s.leg = as.Leg
-	if as.Person() != roster.PartyOf(as.Participant, as.Node, s.identity) { // else the seat knows more of the same party
-		s.identity = as.Identity(c.room.CustomerID)
+	s.leg.Set(as.Leg)
+	if as.Person() != roster.PartyOf(as.Participant, as.Node, *s.identity) { // else the seat knows more of the same party
+		s.identity = new(as.Identity(c.room.CustomerID))
 	}
 	c.publish(nil)
 	return nil

@@ -33,7 +33,7 @@ func routeOf(c *Caller) (route session.Route) {
 	b, here := c.branch, c.branch.host.config.Place
 	var own, peer roster.Party
 	for _, v := range slices.Backward(b.views) { // in a move, the next conference has yet to get both
-		both := cmp.Or(v.parties, v.partners)
+		both := cmp.Or(v.parties, v.partners).Get()
 		peer = cmp.Or(peer, both.Other(c.id))
 		own = cmp.Or(own, both.Other(peer.Participant))
 	}
@@ -72,10 +72,11 @@ func (c *Conference) partners() (both roster.Parties) {
 	}
 	for i, m := range c.roster.Members() {
 		s := c.seats[m.ID]
-		if s == nil || s.leg.Audio == "" || !talksToOne(c.roster, m.ID) { // an application has no leg, and a node of 0.2.0 reports none
+		if s == nil || s.leg.Get().Audio == "" || !talksToOne(c.roster, m.ID) { // an application has no leg, and a node of 0.2.0 reports none
 			return roster.Parties{}
 		}
-		both[i] = roster.Party{Participant: m.ID, Node: s.ingress, Leg: roster.Leg{Audio: s.leg.Audio, Events: s.leg.Events, Media: s.leg.Media}}
+		leg := s.leg.Get()
+		both[i] = roster.Party{Participant: m.ID, Node: s.ingress, Leg: roster.Leg{Audio: leg.Audio, Events: leg.Events, Media: leg.Media}}
 	}
 	return both
 }
@@ -85,7 +86,7 @@ func (c *Conference) partners() (both roster.Parties) {
 func partnerOf(c *Caller) roster.Party {
 	for _, v := range slices.Backward(c.branch.views) {
 		if v.roster.Len() > 1 { // in a move, the next conference has yet to get both
-			return cmp.Or(v.partners.Other(c.id), roster.Party{Leg: roster.Leg{Media: roster.Media{Mixed: true}}})
+			return cmp.Or(v.partners.Get().Other(c.id), roster.Party{Leg: roster.Leg{Media: roster.Media{Mixed: true}}})
 		}
 	}
 	return roster.Party{}

@@ -82,10 +82,10 @@ func (h *Host) Hosted(s store.Scope, id store.ConferenceID) (row store.Conferenc
 
 // running describes the conference, if it matches the query.
 func (c *Conference) running(q Query) (told Running, asked bool) {
-	if !q.asksFor(c.row) || !q.AdHocOf.matches(c.room) {
+	if !q.asksFor(*c.row) || !q.AdHocOf.matches(c.room) {
 		return told, false
 	}
-	told.Row = c.row
+	told.Row = *c.row
 	told.Row.StartedAt = asStored(c.row.StartedAt)
 	c.mu.Lock()
 	if c.roster == nil || c.finished || !c.leaveBy.IsZero() || q.Participant != "" && c.roster.Member(q.Participant) == nil {

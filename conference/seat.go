@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -28,9 +29,9 @@ type Seat struct {
 	id         store.ParticipantID
 	role       store.Role
 	caller     string
-	language   string // of the number that it has dialled, or its choice there
-	identity   store.CallerIdentity
-	leg        roster.Leg
+	language   string                // of the number that it has dialled, or its choice there
+	identity   *store.CallerIdentity // immutable; empty unless the policy pairs media
+	leg        intern.Value[roster.Leg]
 	ingress    store.Place // see Admission
 	transfer   *Attempt    // likewise
 	mixer      store.Place // the node that mixes it; zero: this one
@@ -63,11 +64,16 @@ type Release struct {
 	Prompts []prompt.ID // to play to the caller; nil if the caller hung up
 }
 
+var noIdentity store.CallerIdentity
+
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.State,
 		traits: a.Traits, muted: a.Muted, timetable: a.Timetable, fingerprint: a.Fingerprint,
-		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: cmp.Or(a.Chosen, a.Language),
+		identity: &noIdentity, leg: intern.Of(a.Leg), callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: cmp.Or(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
+	if c.policy.PairsMedia() {
+		s.identity = new(a.Identity)
+	}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)
 	}

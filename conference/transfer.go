@@ -175,7 +175,7 @@ func (c *Conference) callTarget(r *roster.Roster, t *transfer, recall bool) {
 	want := &TransferCall{Attempt: t.Attempt, Recall: recall}
 	for _, m := range r.Members() {
 		if s := c.seats[m.ID]; s != nil && m.ID != t.Transferor {
-			want.Transferee, want.Unbilled, want.Media = s.identity, s.leg.Unbilled, s.leg.Media
+			want.Transferee, want.Unbilled, want.Media = *s.identity, s.leg.Get().Unbilled, s.leg.Get().Media
 		}
 	}
 	t.stopRinging()
@@ -223,7 +223,7 @@ func (c *Conference) dropWaitingPlace(r *roster.Roster, now time.Time) []roster.
 	for _, m := range r.Members() { // in the order of their arrival
 		switch s := c.seats[m.ID]; {
 		case s == nil || m.Program:
-		case s.before != nil && s.leg.Use == roster.UseWaiting:
+		case s.before != nil && s.leg.Get().Use == roster.UseWaiting:
 			place = m.ID
 		default:
 			others++

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -120,7 +121,7 @@ func TestAnAgentReplacesTheQueueWithoutATransfer(t *testing.T) {
 		if c.entersLast {
 			place, party = party, place
 		}
-		place.leg.Use = c.use
+		place.leg = intern.Of(roster.Leg{Use: c.use})
 		if c.rejoined {
 			place.before = &roster.ParticipantState{Role: store.RoleSpeaker, Open: true}
 		}

@@ -41,7 +41,8 @@ func (b *Branch) openVideo() {
 
 // partiesHaveVideo reports whether both parties of a bridge negotiate video, which may have begun as a voice call.
 func (v *view) partiesHaveVideo() bool {
-	return v.parties[0].Leg.Video != "" && v.parties[1].Leg.Video != ""
+	both := v.parties.Get()
+	return both[0].Leg.Video != "" && both[1].Leg.Video != ""
 }
 
 func (b *Branch) closeVideo() {

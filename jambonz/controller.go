@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
@@ -193,7 +194,7 @@ func (ctl *controller) SaveCompact() any {
 
 func (ctl *controller) Describe(v *callinfo.Call) {
 	s := &ctl.state
-	v.Payload, v.Response, v.Stream = s.Payload, s.Response, ctl.session.StreamHost()
+	v.Payload, v.Response, v.Stream = intern.Of(s.Payload), intern.Of(s.Response), ctl.session.StreamHost()
 	v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member
 	if ctl.waits() {
 		v.Queue = ctl.place.Queue

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -227,7 +228,7 @@ func (a *Application) reportPlaced(
 	id := state.Known
 	placed := interp.NewPlaced(&a.config.Sessions, app, *state.Program, callinfo.Call{
 		Known: id, Customer: o.Account.CustomerID, Account: o.Account.ID, Application: app.ID, Direction: call.Outbound,
-		From: o.From, To: o.To.String(), Name: o.Name, Payload: state.Payload,
+		From: o.From, To: o.To.String(), Name: o.Name, Payload: intern.Of(state.Payload),
 	})
 	state.Watched = placed.Wanted()
 	return func(e store.Ending) { a.node.Tasks.Go("program", placed.Conclude(id, e)) }, a.watch(id, placed.Responded)

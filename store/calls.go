@@ -113,8 +113,8 @@ type FreeTime struct {
 type DialOut struct {
 	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the
 	// call, and there is no conference. It is false for a SIP user whom a running call has dialled: that counts toward no limit.
-	CalledOut bool     `json:"CalledOut,omitzero"`
-	Carriage  Carriage `json:"Carriage,omitzero"` // of that call
+	CalledOut bool      `json:"CalledOut,omitzero"`
+	Carriage  *Carriage `json:"Carriage,omitzero"` // of that call; nil if it is unknown
 	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
 	// of calls counts the rest.
 	ReservedConferencing money.Amount `json:"ReservedConferencing,omitzero"`
@@ -123,11 +123,11 @@ type DialOut struct {
 // StillWaits is the Participant.Waited of a participant who does not pay Rate yet.
 const StillWaits = -time.Second
 
-// Seat assigns a stay to the conference. Older nodes send only its ID.
-func (c Conference) Seat(p *Participant) {
+// Seat assigns a stay to the conference, which must not be modified afterwards. Older nodes send only its ID.
+func (c *Conference) Seat(p *Participant) {
 	p.ConferenceID, p.Opened = c.ID, nil
 	if !c.StartedAt.IsZero() {
-		p.Opened = &c
+		p.Opened = c
 	}
 }
 
@@ -135,10 +135,13 @@ func (c Conference) Seat(p *Participant) {
 type Leg struct {
 	ID    ParticipantID `json:"ID"`    // of its xDR
 	Since time.Time     `json:"Since"` // when it was answered
-	Rate  Rate          `json:"Rate"`  // Rate.Service gives the direction
+	Rate  *Rate         `json:"Rate"`  // immutable, and set if ID is. Rate.Service gives the direction
 }
 
-// Carriage is a carrier's price for a call. The zero value means unknown.
+// ByCarrier reports whether a carrier has delivered the call to the participant.
+func (d DialOut) ByCarrier() bool { return d.Carriage != nil && d.Carriage.Carrier != "" }
+
+// Carriage is a carrier's price for a call. It is immutable.
 type Carriage struct {
 	Carrier  string `json:"Carrier"` // its name
 	Rate     Rate   `json:"Rate"`

@@ -57,6 +57,8 @@ func (l Leg) validate() error {
 		return nil
 	case l.Since.IsZero():
 		return invalid("answer of the voice call", l.Since, "it must be set")
+	case l.Rate == nil:
+		return invalid("rate of the voice call", "", "it must be set")
 	}
 	return first(l.Rate.Service.validate(), wholeSeconds("first interval", l.Rate.First, 0), wholeSeconds("next interval", l.Rate.Next, 0))
 }

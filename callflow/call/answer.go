@@ -119,7 +119,7 @@ func (c *Call) Answer() bool {
 		if stay := c.Charge.Stay; stay != nil {
 			ctx, cancel := c.Node.StoreContext(context.Background())
 			defer cancel()
-			stay.Answered(ctx, c.answeredAt, store.Carriage{})
+			stay.Answered(ctx, c.answeredAt, nil)
 		}
 	})
 	return true

@@ -1,6 +1,7 @@
 package call
 
 import (
+	"context"
 	"errors"
 	"sync/atomic"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/ladder"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -58,10 +60,15 @@ func (n *Node) NewCall(row store.Call) *Call {
 	c.parts.Store(&[]Part{})
 	c.trace.messages = n.Tracing.Messages.Claim(row.SIPCallID, c.remotePeer())
 	c.Inherit(row.Root)
-	legs := n.Legs
-	legs.Dial = c.trace.messages.Dials(c.Failover.ringing.dials(c.recordsCause(c.emitsResponses(legs.Dial))), ladder.Carrier)
-	c.Leg = leg.New(legs, legEvents{c})
+	c.Leg = leg.New(&n.Legs, legEvents{c})
+	c.Leg.Dialer = c.dial
 	return c
+}
+
+// dial places the call of an outbound leg, and records what becomes of it.
+func (c *Call) dial(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+	dial := c.Failover.ringing.dials(c.recordsCause(c.emitsResponses(c.Node.Legs.Dial)))
+	return c.trace.messages.Dials(dial, ladder.Carrier)(ctx, r, h)
 }
 
 // Switch replaces the call's application. It does not start the new one.

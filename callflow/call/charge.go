@@ -38,9 +38,9 @@ type Charge struct {
 
 	call          *Call
 	extras        map[store.Service]*Extra
-	limit         timeLimit
 	silentSince   time.Time // see ending.Evidence
 	inherited     bool      // likewise
+	limit         timeLimit
 	replicated    replicatedStays
 	interruptions interruptions
 }

@@ -233,7 +233,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
-	c.Failover.site.migration = Migration{From: cp.Migration.From, Term: cp.Migration.Term, Earlier: cp.Migration.Earlier}
+	c.Failover.site.migration = &Migration{From: cp.Migration.From, Term: cp.Migration.Term, Earlier: cp.Migration.Earlier}
 	if cp.Migration.pending() {
 		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
 	}

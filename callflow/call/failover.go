@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -83,10 +84,10 @@ type Failover struct {
 	// NoGrace is set for a call that rings for an answered caller of this node. That one fails over without it.
 	NoGrace bool
 
+	absent    bool // as the checkpoint has it
 	call      *Call
 	claim     claim
-	saved     mark
-	absent    bool // as the checkpoint has it
+	saved     intern.Value[mark]
 	ringing   ringing
 	answering answering
 	handover  handover
@@ -145,8 +146,8 @@ func (f *Failover) encode() ([]byte, error) {
 	s := f.call.snapshot(f.call.Leg.State())
 	s.Absent, s.Answering = f.absence(), f.answering.unacknowledged()
 	f.site.saving(&s)
-	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
-	s.Handover = f.saved.handover
+	f.saved, f.absent = intern.Of(f.mark(s.Mark())), s.Absent > 0
+	s.Handover = f.saved.Get().handover
 	return f.call.checkpoint(s)
 }
 
@@ -156,7 +157,7 @@ func (f *Failover) saveChanges() {
 	case f.custody() == nil || f.call.state == ended:
 	case !f.call.Answered():
 		f.ringing.saveInbound()
-	case f.saved != f.mark(f.call.Leg.Mark()), f.absenceChanged():
+	case f.saved.Get() != f.mark(f.call.Leg.Mark()), f.absenceChanged():
 		f.Save()
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing/ending"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -20,8 +21,8 @@ const (
 // interruptions are the times in which a fault of ours has kept a call from being served: a slow failover, a stall of this node, or
 // the loss of its conference or its other party.
 type interruptions struct {
-	gaps   store.Gaps // those that are free, by this node's clock
-	latest store.Gap  // it may be too short so far
+	gaps   store.Gaps              // those that are free, by this node's clock
+	latest intern.Value[store.Gap] // it may be too short so far
 	// replicated is the sum of the gaps when meterGaps last took a checkpoint.
 	replicated time.Duration
 	// savedOpen is set if the last checkpoint has an outage that had not ended.
@@ -39,9 +40,10 @@ func (ch *Charge) Interrupted(from, until time.Time) {
 		return
 	}
 	i := &ch.interruptions
-	i.latest, _ = store.Gap{From: from, Until: until}.Join(i.latest, minService)
-	if i.latest.Length() >= ending.MinGap {
-		i.gaps = i.gaps.With(i.latest)
+	latest, _ := store.Gap{From: from, Until: until}.Join(i.latest.Get(), minService)
+	i.latest.Set(latest)
+	if latest.Length() >= ending.MinGap {
+		i.gaps = i.gaps.With(latest)
 	}
 }
 
@@ -61,7 +63,7 @@ func (ch *Charge) unservedSince(now time.Time) time.Time {
 	if since.IsZero() || now.Sub(since) > maxUnserved {
 		return time.Time{}
 	}
-	open, _ := store.Gap{From: since, Until: now}.Join(ch.interruptions.latest, minService)
+	open, _ := store.Gap{From: since, Until: now}.Join(ch.interruptions.latest.Get(), minService)
 	return open.From
 }
 

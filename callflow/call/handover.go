@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -117,9 +118,9 @@ func (h *Handovers) Uses(at netip.Addr) bool {
 // handover carries out the offers of one call.
 type handover struct {
 	call    *Call
-	round   uint32      // of Handovers, as last seen
-	calling atomic.Bool // see Calling
-	flow    PhoneFlow   // its phone's other flow at the last offer
+	round   uint32                  // of Handovers, as last seen
+	calling atomic.Bool             // see Calling
+	flow    intern.Value[PhoneFlow] // its phone's other flow at the last offer
 	// unreached is the reason of an offer that has not reached the endpoint, until the call has been counted as kept.
 	unreached ownership.Reason
 }
@@ -131,7 +132,7 @@ func (h *handover) reason() ownership.Reason {
 // step passes an event that may start a handover. If the call stays, its checkpoint loses the reason, so that a failover counts as one.
 func (h *handover) step(e ownership.Event) {
 	f := &h.call.Failover
-	if f.step(e); f.saved.handover != "" {
+	if f.step(e); f.saved.Get().handover != "" {
 		f.saveChanges()
 	}
 }
@@ -194,7 +195,7 @@ func (h *handover) exit() ownership.Exit {
 	f, d, flow := &h.call.Failover, h.call.Leg.Dialog(), h.otherFlow()
 	return ownership.Exit{
 		Evacuates: f.site.standby() != nil && f.site.standby().Evacuates(), Reconnects: f.Phone != nil && f.Phone.Reconnects(),
-		Hidden: d != nil && d.State().BehindNAT && flow == PhoneFlow{}, NewFlow: flow != h.flow,
+		Hidden: d != nil && d.State().BehindNAT && flow == PhoneFlow{}, NewFlow: flow != h.flow.Get(),
 	}
 }
 
@@ -207,7 +208,7 @@ func (f *Failover) Shed() {
 
 func (h *handover) offer(e ownership.Offer) ownership.OfferResult {
 	c, f, err := h.call, &h.call.Failover, custody.ErrNotReached
-	h.flow = h.otherFlow()
+	h.flow.Set(h.otherFlow())
 	if !e.ToStandby {
 		err = h.untilHangup(e.Within, func(ctx context.Context) error { return f.custody().Offer(ctx, c.Row.ID) })
 	} else if f.Recovery == nil || c.Emit(Migrating{}) {

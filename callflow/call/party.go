@@ -94,7 +94,7 @@ func (c *Call) PublicName() string {
 	switch {
 	case c.Row.Withheld:
 		return Anonymous
-	case len(remote) <= store.MaxExtension && c.Charge.Stay != nil && c.Charge.Stay.Participant.Carriage.Carrier != "": // no country code
+	case len(remote) <= store.MaxExtension && c.Charge.Stay != nil && c.Charge.Stay.Participant.ByCarrier(): // no country code
 	case c.Outgoing() && !c.Party.ByAddress && c.Party.MobileOf == "":
 		return c.Node.Country.Read("+" + remote).String()
 	}

@@ -30,14 +30,21 @@ const fenceTimeout = 3 * time.Second
 // siteGuard connects a call to its standby site.
 type siteGuard struct {
 	call      *Call
-	migration Migration // constant, and without the fields of a takeover
-	floor     uint32    // the CSeq of the last fence, which the checkpoint must have before the endpoint
-	leased    uint32    // the CSeq of the fence that a lease begins at
-	renews    bool      // it counts toward Node.renewing
+	migration *Migration // nil before a failover; constant, and without the fields of a takeover
+	floor     uint32     // the CSeq of the last fence, which the checkpoint must have before the endpoint
+	leased    uint32     // the CSeq of the fence that a lease begins at
+	renews    bool       // it counts toward Node.renewing
 }
 
 // MigratedFrom returns the site from which the call has come, or "".
-func (f *Failover) MigratedFrom() string { return f.site.migration.From }
+func (f *Failover) MigratedFrom() string { return f.site.origin().From }
+
+func (g *siteGuard) origin() Migration {
+	if g.migration == nil {
+		return Migration{}
+	}
+	return *g.migration
+}
 
 func (g *siteGuard) standby() Standby { return g.call.Node.Replication.Standby }
 
@@ -45,12 +52,12 @@ func (g *siteGuard) outcome() ownership.SiteOutcome {
 	if g.standby() == nil {
 		return ownership.SiteOutcome{}
 	}
-	return g.standby().Outcome(g.call.Row.ID, g.migration.Term)
+	return g.standby().Outcome(g.call.Row.ID, g.origin().Term)
 }
 
 // saving completes a checkpoint.
 func (g *siteGuard) saving(s *Snapshot) {
-	s.Migration, s.Dialog.LocalCSeq = g.migration, max(s.Dialog.LocalCSeq, g.floor)
+	s.Migration, s.Dialog.LocalCSeq = g.origin(), max(s.Dialog.LocalCSeq, g.floor)
 	if g.standby() == nil {
 		return
 	}

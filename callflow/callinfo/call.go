@@ -3,6 +3,7 @@ package callinfo
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -45,8 +46,8 @@ type Call struct {
 	Interests
 	Membership
 	Line
-	Payload  Payload  `json:"Payload,omitzero"`
-	Response Response `json:"Response,omitzero"` // of a call that an application has made
+	Payload  intern.Value[Payload]  `json:"Payload,omitzero"`
+	Response intern.Value[Response] `json:"Response,omitzero"` // of a call that an application has made
 }
 
 // Interests are those that others than Call.Account have in a call.

@@ -37,6 +37,6 @@ func (s *Service) PressEarly(caller *conference.Caller, digit byte) {
 // EarlyKey sends a key to a call of this node, if that still rings.
 func (s *Service) EarlyKey(key EarlyKey) {
 	if c := s.node.Calls.Get(key.Call); c != nil {
-		c.Leg.Early.Press(key.Digit)
+		c.Leg.Early().Press(key.Digit)
 	}
 }

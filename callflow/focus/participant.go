@@ -58,7 +58,7 @@ var _ leg.Application = (*participant)(nil)
 func newParticipant(s *Service, row store.Call, h InviteToken) *participant {
 	row.ID = h.Call
 	p := &participant{Base: call.Base{Node: s.node, Row: row}, service: s, id: h.Participant, ingress: h.From}
-	p.Leg = leg.New(s.node.Legs, p)
+	p.Leg = leg.New(&s.node.Legs, p)
 	p.LogWith("participant", p.id, "ingress", p.ingress.Node)
 	return p
 }

@@ -114,7 +114,7 @@ func (e *end) Handle(event call.Event) bool {
 		e.tellOutage()
 	}
 	changed, is := event.(member.Changed)
-	party, before := changed.State.Bridge.Peer.Person(), e.peerParty
+	party, before := changed.State.Bridge.Get().Peer.Person(), e.peerParty
 	if !is || party.Participant == "" || party == before {
 		return false
 	}

@@ -40,7 +40,7 @@ func open(t *testing.T, p Peer) (*Leg, *app) {
 	}
 	ports.Public = addresses.Public{netip.MustParseAddr("203.0.113.5")}
 	a := &app{}
-	l := New(Config{Ports: ports, Registry: codec.Standard(), Media: engine.New(1), Clock: clockwork.NewRealClock()}, a)
+	l := New(&Config{Ports: ports, Registry: codec.Standard(), Media: engine.New(1), Clock: clockwork.NewRealClock()}, a)
 	if err := l.Open(p); err != nil {
 		t.Fatal(err)
 	}

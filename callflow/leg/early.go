@@ -33,6 +33,14 @@ type EarlyMedia struct {
 	gone     []origin      // of callees who will not be the peer
 }
 
+// Early returns the media of an outbound leg before its answer. Any goroutine may call it.
+func (l *Leg) Early() *EarlyMedia {
+	if l.early.Load() == nil {
+		l.early.CompareAndSwap(nil, &EarlyMedia{leg: l})
+	}
+	return l.early.Load()
+}
+
 var _ signaling.EarlyHandler = (*EarlyMedia)(nil)
 
 // callee is an early dialog that has SDP.

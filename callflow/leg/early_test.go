@@ -98,10 +98,10 @@ func TestEncryptedEarlyMediaOfAFork(t *testing.T) {
 			defer running.Wait()
 			defer stop()
 			listener := &toneListener{}
-			l.Early.Listen(listener)
+			l.Early().Listen(listener)
 			l.Encrypt(offeranswer.Profile{Keying: keying})
 			busy := &signaling.StatusError{Status: 486}
-			l.config.Dial = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+			l.Dialer = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 				offer, err := r.MakeOffer(netip.MustParseAddr("127.0.0.1"), math.MaxInt)
 				must(t, err)
 				one, sdp := announce(t, l, offer, 500)
@@ -124,7 +124,7 @@ func TestEncryptedEarlyMediaOfAFork(t *testing.T) {
 			if err := l.Dial(ctx, signaling.DialRequest{Target: "sip:callee@127.0.0.1"}, []string{"PCMU"}); err != busy {
 				t.Errorf("Dial: %v", err)
 			}
-			if l.Early.audio != nil {
+			if l.Early().audio != nil {
 				t.Error("the session is still ticked")
 			}
 		})
@@ -140,14 +140,14 @@ func TestKeysBeforeTheAnswerAreLimited(t *testing.T) {
 	defer running.Wait()
 	defer stop()
 	var got []byte
-	l.Early.keys = maxEarlyKeys - 2
-	l.config.Dial = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+	l.Early().keys = maxEarlyKeys - 2
+	l.Dialer = func(_ context.Context, r signaling.DialRequest, _ signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		offer, err := r.MakeOffer(netip.MustParseAddr("127.0.0.1"), math.MaxInt)
 		must(t, err)
 		callee, sdp := announce(t, l, offer, 500)
 		r.Early.EarlyAnswer("one", sdp)
 		for _, key := range []byte("123") {
-			l.Early.Press(key)
+			l.Early().Press(key)
 		}
 		l.media.Press('#') // marks the end
 		for tick := time.Tick(session.FrameTime); len(got) < 3 && ctx.Err() == nil; <-tick {

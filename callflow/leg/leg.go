@@ -19,9 +19,12 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
+// DialFunc places a call, and returns its dialog and the SDP of the answer.
+type DialFunc = func(context.Context, signaling.DialRequest, signaling.DialogHandler) (*signaling.Dialog, []byte, error)
+
 // Config has the dependencies of a node's legs.
 type Config struct {
-	Dial    func(context.Context, signaling.DialRequest, signaling.DialogHandler) (*signaling.Dialog, []byte, error)
+	Dial    DialFunc
 	Restore func(context.Context, signaling.DialogState, signaling.DialogHandler) (*signaling.Dialog, error)
 	// Terminate ends a call that was ringing at a lost node.
 	Terminate func(context.Context, signaling.PendingInvite) error
@@ -91,13 +94,14 @@ type Leg struct {
 	turns
 	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
 	HangupCause atomic.Uint32
-	// Early is the media of an outbound leg before its answer.
-	Early EarlyMedia
+	// Dialer is Config.Dial. The owner may wrap it before the leg dials.
+	Dialer DialFunc
 
-	config Config
+	config *Config
 	app    Application
 	media  *session.Session
 	live   atomic.Pointer[session.Session] // media, once the endpoint is heard
+	early  atomic.Pointer[EarlyMedia]      // see Early
 	hungUp atomic.Bool
 
 	sdp     negotiation
@@ -126,10 +130,10 @@ func (d *dialogs) next() (serial int, previous *signaling.Dialog) {
 }
 
 // New returns a leg for an application.
-func New(c Config, app Application) *Leg {
-	l := &Leg{config: c, app: app}
+func New(c *Config, app Application) *Leg {
+	l := &Leg{Dialer: c.Dial, config: c, app: app}
 	l.turns.init(l)
-	l.sdp.leg, l.audio.leg, l.presence.leg, l.Early.leg = l, l, l, l
+	l.sdp.leg, l.audio.leg, l.presence.leg = l, l, l
 	l.sdp.codecs.sdp, l.sdp.fax.sdp = &l.sdp, &l.sdp
 	return l
 }

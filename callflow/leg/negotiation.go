@@ -33,8 +33,8 @@ type negotiation struct {
 	ssrc    uint32
 	held    bool
 	twoWay  bool // the endpoint has wanted our audio at some time, so that sendonly is a hold
-	keys    sealedValue
-	login   sealedValue
+	keys    sealCache
+	login   sealCache
 	size    offerSize
 	home    netip.AddrPort // our advertised RTP address
 }

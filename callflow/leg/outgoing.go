@@ -24,14 +24,14 @@ func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string
 	serial, _ := l.dialogs.next()
 	l.hungUp.Store(false)
 	l.HangupCause.Store(0)
-	r.Early = &l.Early
-	defer l.Early.end()
-	dialog, answer, err := l.config.Dial(ctx, r, handler{l, serial})
+	r.Early = l.Early()
+	defer l.Early().end()
+	dialog, answer, err := l.Dialer(ctx, r, handler{l, serial})
 	if err != nil {
 		return err
 	}
 	l.setDialog(dialog)
-	if err := l.Early.answered(dialog.State(), answer); err != nil {
+	if err := l.Early().answered(dialog.State(), answer); err != nil {
 		l.Hangup(200, ErrUnusableAnswer.Error())
 		return err
 	}

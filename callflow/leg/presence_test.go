@@ -138,7 +138,7 @@ func TestAnAuditHasTheLastWordOnWhetherACallExists(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l, _ := open(t, Peer{})
-			l.config.Dial = endpoint(t, nil).Dial
+			l.Dialer = endpoint(t, nil).Dial
 			must(t, l.Dial(t.Context(), signaling.DialRequest{Target: scriptedPhone(t, c.phone)}, []string{"PCMU"}))
 			defer l.Dialog().Abandon()
 			got, probed := "unknown", make(chan struct{})

@@ -15,25 +15,27 @@ import (
 // A leg's SRTP keys and its carrier's password are part of its state, which gets to the disks of the site. So they are sealed by a
 // secret of the cluster.
 
-// sealedValue caches a value's last ciphertext, because the state is compared each second and must not appear changed.
+// sealCache keeps a value's last ciphertext, because the state is compared each second and must not appear changed.
+type sealCache struct{ last *sealedValue }
+
 type sealedValue struct{ plain, secret, sealed []byte }
 
 // seal returns nil if there is no value, or no other node.
-func (v *sealedValue) seal(c *Config, plain []byte) []byte {
+func (s *sealCache) seal(c *Config, plain []byte) []byte {
 	if c.ClusterKeys == nil || plain == nil {
 		return nil
 	}
-	if secret := c.ClusterKeys()[0]; !bytes.Equal(plain, v.plain) || !bytes.Equal(secret, v.secret) {
-		*v = sealedValue{plain: plain, secret: secret}
+	if secret := c.ClusterKeys()[0]; s.last == nil || !bytes.Equal(plain, s.last.plain) || !bytes.Equal(secret, s.last.secret) {
+		s.last = &sealedValue{plain: plain, secret: secret}
 		if aead, err := sealerOf(secret); err == nil {
-			v.sealed = aead.Seal(nil, nil, plain, nil)
+			s.last.sealed = aead.Seal(nil, nil, plain, nil)
 		}
 	}
-	return v.sealed
+	return s.last.sealed
 }
 
 // Seal encrypts a secret for a checkpoint. It returns nil for nil, and outside a cluster.
-func (c *Config) Seal(plain []byte) []byte { return new(sealedValue).seal(c, plain) }
+func (c *Config) Seal(plain []byte) []byte { return new(sealCache).seal(c, plain) }
 
 // Unseal decrypts a secret of a checkpoint.
 func (c *Config) Unseal(sealed []byte) ([]byte, error) {
@@ -55,7 +57,7 @@ func (n *negotiation) sealed() []byte {
 	if l.config.ClusterKeys == nil {
 		return nil
 	}
-	return n.keys.seal(&l.config, l.media.ExportKeys())
+	return n.keys.seal(l.config, l.media.ExportKeys())
 }
 
 // inherit restores the SRTP keys from the checkpoint of a call that fails over.
@@ -73,7 +75,7 @@ func (n *negotiation) sealLogin(c *signaling.Credentials) []byte {
 	if c == nil {
 		return nil
 	}
-	return n.login.seal(&n.leg.config, []byte(c.Username+"\n"+c.Password)) // a user name has no line break
+	return n.login.seal(n.leg.config, []byte(c.Username+"\n"+c.Password)) // a user name has no line break
 }
 
 func (t Takeover) unsealLogin(sealed []byte) (*signaling.Credentials, error) {

@@ -49,7 +49,7 @@ func TestResumedLegOfACarrier(t *testing.T) {
 	})
 	node := func(l *Leg) {
 		e := endpoint(t, nil)
-		l.config.Dial, l.config.Restore = e.Dial, e.Restore
+		l.Dialer, l.config.Restore = e.Dial, e.Restore
 		l.config.ClusterKeys = func() [][]byte { return [][]byte{[]byte("secret")} }
 	}
 	first, _ := open(t, Peer{})

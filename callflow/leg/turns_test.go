@@ -24,7 +24,7 @@ func (a *tickCounter) Over() bool     { return a.over }
 func TestFrequentEventsDoNotPostponeTheTick(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		app, ended := &tickCounter{}, make(chan struct{})
-		l := New(Config{Clock: clockwork.NewRealClock()}, app)
+		l := New(&Config{Clock: clockwork.NewRealClock()}, app)
 		l.Begin(func() {}, func() { close(ended) })
 		for range 36 {
 			time.Sleep(290 * time.Millisecond)

@@ -34,7 +34,7 @@ func TestStateJSONIsFrozen(t *testing.T) {
 }
 
 func TestSealedLoginFormat(t *testing.T) {
-	l := &Leg{config: Config{ClusterKeys: func() [][]byte { return [][]byte{[]byte("the cluster's secret")} }}}
+	l := &Leg{config: &Config{ClusterKeys: func() [][]byte { return [][]byte{[]byte("the cluster's secret")} }}}
 	login := signaling.Credentials{Username: "trunk", Password: "password"}
 	got, err := l.Takeover().unsealLogin(wiretest.Recorded(t, "login", (&negotiation{leg: l}).sealLogin(&login)))
 	if err != nil || *got != login {

@@ -50,7 +50,7 @@ func (a *audioPath) switchTo(next *conference.Caller) {
 // detach takes the caller's audio out of its conference.
 func (a *audioPath) detach() {
 	if m := a.member; a.mixed != nil {
-		m.participantState = m.Latest()
+		m.participantState = new(m.Latest())
 		a.mixed.Detach()
 		a.mixed = nil
 		m.call.Emit(Detached{})

@@ -37,7 +37,10 @@ func (i *Identity) Codecs() string {
 
 // MediaPeer returns the party with which the caller exchanges media: Peer, or the only other participant of an ad-hoc conference. The
 // latter has no identity.
-func (i *Identity) MediaPeer() roster.Party { return cmp.Or(i.peer, i.partner) }
+func (i *Identity) MediaPeer() roster.Party {
+	bridge := i.bridge.Get()
+	return cmp.Or(bridge.Peer, bridge.Partner)
+}
 
 // MediaChanged tells the other party the result of Bridge.Report.
 func (i *Identity) MediaChanged() { i.announce() }

@@ -20,7 +20,7 @@ type cover struct {
 
 // isUncovered picks the later of two parties without a record, which is the target of their transfer.
 func (m *Member) isUncovered() bool {
-	switch c, peer := m.call, m.Identity.peer; {
+	switch c, peer := m.call, m.Identity.Peer(); {
 	case c.Charge.Stay == nil || !c.Charge.Stay.Unpaid() || !c.Answered() || fault.Planted(fault.LegUnrecorded):
 		return false
 	case m.state == outside:
@@ -40,7 +40,7 @@ func (v *cover) tick(m *Member, now time.Time) {
 	if now.Sub(v.since) < uncoveredTime && !m.Joined() {
 		return
 	}
-	c, peer := m.call, m.Identity.peer
+	c, peer := m.call, m.Identity.Peer()
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
 	caller := peer.Number

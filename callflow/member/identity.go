@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -17,13 +18,12 @@ import (
 // to: others must not learn a user's name, or the target of a forwarding.
 type Identity struct {
 	member     *Member
-	represents *roster.Party // see Represent
-	peer       roster.Party
-	partner    roster.Party // see MediaPeer
-	withheld   bool         // from before a failover; see withholds
+	represents *roster.Party                    // see Represent
+	bridge     intern.Value[roster.BridgeState] // of the last participant state
 	use        roster.Use
 	video      string
 	audio      audioKind // as the bridge knows it
+	withheld   bool      // from before a failover; see withholds
 }
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
@@ -43,7 +43,7 @@ func (i *Identity) withholds() bool {
 }
 
 // Peer returns the other party. It is the zero value unless the caller is one of two in a bridge.
-func (i *Identity) Peer() roster.Party { return i.peer }
+func (i *Identity) Peer() roster.Party { return i.bridge.Get().Peer }
 
 // Represent makes one end of a hairpin appear as the party behind the other end.
 func (i *Identity) Represent(p roster.Party) {
@@ -71,7 +71,7 @@ func (i *Identity) SetVideo(video string) {
 
 // Confidential reports whether the call's audio and DTMF must reach the other party alone.
 func (i *Identity) Confidential() bool {
-	return i.use == roster.UseConfidential || i.peer.Leg.Use == roster.UseConfidential
+	return i.use == roster.UseConfidential || i.Peer().Leg.Use == roster.UseConfidential
 }
 
 func (i *Identity) leg() roster.Leg {
@@ -118,12 +118,12 @@ func (i *Identity) announce() {
 }
 
 // meet takes the other party from a new participant state, and shows it to the endpoint.
-func (i *Identity) meet(p roster.Party) {
-	m, c, before := i.member, i.member.call, i.peer
+func (i *Identity) meet(bridge intern.Value[roster.BridgeState]) {
+	m, c, before, p := i.member, i.member.call, i.Peer(), bridge.Get().Peer
 	if p.Participant != "" {
 		m.outage.notePeerSilence(p.Leg.Silence)
 	}
-	i.peer = p
+	i.bridge = bridge
 	if p.User != before.User {
 		c.Charge.TakenBy(p.User)
 	}

@@ -118,8 +118,9 @@ func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.audio.leave()
 	m.service.removeStay(m)
 	m.call.Charge.SettleConferencing(at, cause)
-	m.route, m.participantState, m.unheard = newRouter(m), roster.ParticipantState{}, unheardDTMF{}
-	m.transfer, m.Identity.peer, m.Identity.partner = nil, roster.Party{}, roster.Party{}
+	m.route, m.participantState, m.unheard = newRouter(m), nil, unheardDTMF{}
+	m.transfer = nil
+	m.Identity.bridge.Set(roster.BridgeState{})
 	m.call.Emit(Reset{})
 }
 

@@ -17,8 +17,8 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	locator := m.service.config.Locator
-	if where := r.quorumless; where.Alone {
-		r.quorumless = sites.Assignment{}
+	if where := r.quorumless.Get(); where.Alone {
+		r.quorumless.Set(sites.Assignment{})
 		return where, nil
 	}
 	// The local focus has seen the repair, and this node may be a moment behind. Or the call has come from a site in its hold-down.

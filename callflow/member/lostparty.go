@@ -21,13 +21,13 @@ const (
 // show. That party would then fail over, and wait for this one.
 func (o *outage) verifyEnd() {
 	m, s := o.member, o.member.service
-	if s.config.Foci == nil || !m.Joined() || !m.participantState.Connected || o.lasts() || m.route.where.Kind != store.KindMain {
+	if s.config.Foci == nil || !m.Joined() || !m.State().Connected || o.lasts() || m.route.where.Kind != store.KindMain {
 		return
 	}
 	if m.transfer != nil || m.call.Now().Sub(o.transferAt) < conference.ArrivalTimeout { // the bridge outlives a transferor
 		return
 	}
-	nodes := slices.DeleteFunc(slices.Compact([]store.Place{m.route.where.Focus, m.Identity.peer.Node}), func(node store.Place) bool {
+	nodes := slices.DeleteFunc(slices.Compact([]store.Place{m.route.where.Focus, m.Identity.Peer().Node}), func(node store.Place) bool {
 		return node == s.node.Place || node == store.Place{}
 	})
 	if len(nodes) == 0 {

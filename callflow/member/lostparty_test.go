@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -49,9 +50,10 @@ func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
 			site := &siteWithStall{silent: c.silent}
 			node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
 			m := New(node, Config{Foci: site, Locator: site}).Attach(node.NewCall(store.Call{}))
-			m.room, m.state, m.participantState.Connected, m.transfer = &conference.Spec{Room: store.Room{}}, joined, true, c.transfer
+			m.room, m.state, m.transfer = &conference.Spec{Room: store.Room{}}, joined, c.transfer
+			m.participantState = &roster.ParticipantState{Connected: true}
 			m.route.where = sites.Assignment{Kind: store.KindMain, Focus: store.Place{Node: "focus"}}
-			m.Identity.peer.Node = store.Place{Node: "peer"}
+			m.Identity.bridge.Set(roster.BridgeState{Peer: roster.Party{Node: store.Place{Node: "peer"}}})
 			m.outage.verifyEnd()
 			synctest.Wait()
 			if site.reports != c.reports {

@@ -29,14 +29,14 @@ type Options struct {
 	Name mixer.Sound
 	// Resume is the participant state that a caller who is called back had before, or nil.
 	Resume *roster.ParticipantState
+	// Fingerprint is what a ban recognizes the caller by. If it is zero, it follows from the SIP user or the caller ID.
+	Fingerprint roster.Fingerprint
 	// Muted makes the caller join muted.
 	Muted bool
 	// Audible makes an edge mix the caller instead of relaying it; see Member.MakeAudible.
 	Audible bool
 	// Video is set if the endpoint can have video. In a conference with video it works as Audible, because a relay carries only audio.
 	Video bool
-	// Fingerprint is what a ban recognizes the caller by. If it is zero, it follows from the SIP user or the caller ID.
-	Fingerprint roster.Fingerprint
 
 	// The following fields are cleared before Left.
 
@@ -66,10 +66,10 @@ type Member struct {
 	released         <-chan conference.Release
 	updates          <-chan *roster.ParticipantState
 	conference       store.ConferenceID
-	participantState roster.ParticipantState
-	failed           uint32              // the id of the bridge's last transfer, if that has failed
-	transfer         *conference.Attempt // of the bridge, while its target rings
-	savedMuted       bool                // in the last checkpoint
+	participantState *roster.ParticipantState // immutable, and usually shared with the conference; see State
+	transfer         *conference.Attempt      // of the bridge, while its target rings
+	failed           uint32                   // the id of the bridge's last transfer, if that has failed
+	savedMuted       bool                     // in the last checkpoint
 	state            state
 	unheard          unheardDTMF
 	stats            remoteStats
@@ -117,7 +117,7 @@ func (m *Member) Join() {
 		return
 	}
 	// If the conference is lost before it sends the real state, a caller who may have been muted must not be heard.
-	m.participantState = roster.ParticipantState{Role: m.role, Muted: true}
+	m.participantState = &roster.ParticipantState{Role: m.role, Muted: true}
 	m.outage = outage{member: m}
 	m.route.begin()
 }
@@ -152,7 +152,12 @@ func (m *Member) Participant() store.ParticipantID {
 func (m *Member) stay() *billing.Stay { return cmp.Or(m.call.Charge.Conferencing, m.call.Charge.Stay) }
 
 // State returns the participant state of the last Changed.
-func (m *Member) State() roster.ParticipantState { return m.participantState }
+func (m *Member) State() roster.ParticipantState {
+	if m.participantState == nil {
+		return roster.ParticipantState{}
+	}
+	return *m.participantState
+}
 
 // TransferFailed reports whether the attempt with this id is the bridge's last, and has failed.
 func (m *Member) TransferFailed(attempt uint32) bool { return m.failed == attempt }
@@ -165,10 +170,10 @@ func (m *Member) TransferResumes(attempt uint32) bool {
 // Latest is State with the changes that the mixer knows of and the call has yet to handle, such as a mute.
 func (m *Member) Latest() roster.ParticipantState {
 	if m.audio.mixed == nil {
-		return m.participantState
+		return m.State()
 	}
-	st := m.audio.mixed.Latest(m.participantState)
-	st.Connected = m.participantState.Connected // the call must see this transition itself
+	st := m.audio.mixed.Latest(m.State())
+	st.Connected = m.State().Connected // the call must see this transition itself
 	return st
 }
 
@@ -257,12 +262,14 @@ func (m *Member) name() string {
 }
 
 // changed handles a new participant state.
-func (m *Member) changed(st roster.ParticipantState) {
-	c, had := m.call, m.participantState
-	m.participantState, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
-	m.transfer, m.peer.callee.seated = st.Bridge.Transfer, false
-	m.Identity.meet(st.Bridge.Peer)
-	m.Identity.partner = st.Bridge.Partner
+func (m *Member) changed(st *roster.ParticipantState) {
+	c, had, bridge := m.call, m.State(), st.Bridge.Get()
+	m.participantState, m.failed, m.unheard.unconfirmed = st, st.Failure.ID, false
+	if lasting := st.Lasting(); lasting != *st {
+		m.participantState = new(lasting)
+	}
+	m.transfer, m.peer.callee.seated = bridge.Transfer, false
+	m.Identity.meet(st.Bridge)
 	if m.route.unvouched && m.Joined() {
 		m.route.unvouched = false
 		if st.Muted {
@@ -273,12 +280,12 @@ func (m *Member) changed(st roster.ParticipantState) {
 		m.route.goHome()
 	}
 	m.outage.observe()
-	if m.participantState != had {
+	if m.State() != had {
 		m.unheard.heardAt = c.Now()
 	}
 	if st.Connected && !had.Connected { // the other party has answered
 		m.peer.ringing = false
-		m.answerAfterCallee(st.Bridge.Peer.Participant)
+		m.answerAfterCallee(bridge.Peer.Participant)
 		if c.Answer() {
 			c.Step("connect", call.OK, "")
 			c.Flush()
@@ -296,10 +303,10 @@ func (m *Member) changed(st roster.ParticipantState) {
 	if st.Captions != nil {
 		m.service.config.Caption(c)
 	}
-	if st.Bridge.Peer.Leg.Video != "" {
+	if bridge.Peer.Leg.Video != "" {
 		m.service.config.OfferVideo(c)
 	}
-	c.Emit(Changed{st})
+	c.Emit(Changed{*st})
 	c.Failover.Save()
 	c.Publish()
 	m.route.deferredMove = nil
@@ -333,7 +340,7 @@ func (m *Member) transferTo(next *conference.Spec) {
 	if room.Opener == m.call.Row.ID {
 		role = store.RoleModerator
 	}
-	m.Options.Muted = m.participantState.Muted || m.participantState.MutedByModerator
+	m.Options.Muted = m.State().Muted || m.State().MutedByModerator
 	m.audio.promoted = m.audio.mixed != nil && conference.Promote(m.audio.mixed)
 	m.stepOut(store.CauseMoved)
 	m.SetRoom(room, role)

@@ -27,8 +27,6 @@ type outage struct {
 	since  time.Time // zero if there is none
 	back   time.Time // when it seemed to be over; zero while it lasts
 	leftAt time.Time // when the caller left the conference, or zero
-	saved  bool      // the call's checkpoint has it
-	told   bool      // the other party knows that the bridge has ended
 
 	ours, oursBeyond unserved
 	connection       connection
@@ -36,6 +34,9 @@ type outage struct {
 	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
 	probe      silenceProbe
+
+	saved bool // the call's checkpoint has it
+	told  bool // the other party knows that the bridge has ended
 	// These are set while the other party knows of an outage or a silence on this call's own side.
 	reported, reportedSilence, reportedOurs bool
 }
@@ -113,7 +114,7 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 }
 
 func (o *outage) hadPeer() bool {
-	return o.member.participantState.Connected || o.member.participantState.PeerLost || o.member.peer.callee.seated
+	return o.member.State().Connected || o.member.State().PeerLost || o.member.peer.callee.seated
 }
 
 // lingers reports whether a room's caller still hears those on its side, as in a local conference, while it looks for the next focus.
@@ -143,7 +144,7 @@ func (o *outage) observe() {
 	}
 	o.connection.observe(m)
 	var down, up time.Duration
-	if m.participantState.Connected && m.audio.mixed != nil {
+	if m.State().Connected && m.audio.mixed != nil {
 		_, down, _ = m.audio.mixed.Peer()
 		up = m.audio.mixed.PeerUp()
 	}
@@ -153,16 +154,16 @@ func (o *outage) observe() {
 	switch {
 	case down > linkTimeout:
 		ours = o.connection.backdate(now, down)
-	case m.Identity.peer.Leg.Outage > 0:
-		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
-		if share := m.Identity.peer.Leg.OurFault; share > 0 {
+	case m.Identity.Peer().Leg.Outage > 0:
+		o.begin(now.Add(-m.Identity.Peer().Leg.Outage))
+		if share := m.Identity.Peer().Leg.OurFault; share > 0 {
 			ours = o.connection.backdate(now, share)
 		}
 	case m.state == joining && !o.lingers():
 		ours = now.Add(-max(m.call.Charge.Stalled(), m.route.journey.Took(now)))
-	case m.participantState.PeerLost: // after a stall, the node learns of it late
+	case m.State().PeerLost: // after a stall, the node learns of it late
 		ours = now.Add(-m.call.Charge.Stalled())
-	case m.transfer != nil && m.transfer.CutOff && !m.participantState.Connected: // the transferor has left
+	case m.transfer != nil && m.transfer.CutOff && !m.State().Connected: // the transferor has left
 		ours = now
 	case o.lasts():
 		o.back = end

@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -22,7 +23,7 @@ func TestAByeDuringAnOutageEndsTheStayAtItsBeginning(t *testing.T) {
 		clock := clockwork.NewFakeClock()
 		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
 		m, began := New(node, Config{}).Attach(node.NewCall(store.Call{})), clock.Now()
-		m.participantState.Connected = true
+		m.participantState = &roster.ParticipantState{Connected: true}
 		m.outage.since, m.outage.back = began, began.Add(c.back)
 		clock.Advance(max(c.bye, c.back))
 		end := ending.Decide(ending.Evidence{At: began.Add(c.bye), Cause: store.CauseHangup, Outage: m.outage.evidence()})
@@ -88,10 +89,13 @@ func TestOurFaultIsNoOlderThanTheConnection(t *testing.T) {
 		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
 		m := New(node, Config{}).Attach(node.NewCall(store.Call{}))
 		m.route.where.Focus, m.route.where.Kind = store.Place{Site: "b", Node: "b-1"}, store.KindMain
-		m.participantState.Connected, m.Identity.peer.Participant, m.Identity.peer.Leg.Outage = true, "peer", time.Hour
+		m.participantState = &roster.ParticipantState{Connected: true}
+		peer := roster.Party{Participant: "peer", Leg: roster.Leg{Outage: time.Hour}}
+		m.Identity.bridge.Set(roster.BridgeState{Peer: peer})
 		m.route.begin()
 		clock.Advance(5 * time.Second)
-		m.Identity.peer.Leg.OurFault = share
+		peer.Leg.OurFault = share
+		m.Identity.bridge.Set(roster.BridgeState{Peer: peer})
 		m.outage.observe()
 		if got := clock.Since(m.OurFault()); got != want {
 			t.Errorf("%v of %v count, want %v", got, share, want)

@@ -109,7 +109,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		c.Payer.Account = saved.CallAccount
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
-	m.participantState, m.route.where, m.route.localOnly = saved.ParticipantState, saved.Where, saved.Stranger
+	m.participantState, m.route.where, m.route.localOnly = new(saved.ParticipantState), saved.Where, saved.Stranger
 	c.Party.Shown, m.transfer, m.Identity.withheld, m.Identity.use = saved.Shown, saved.Redial, saved.Withheld, saved.Use
 	m.shedding.Start(c.Now(), saved.Sheds)
 	if m.HasJoined() && cp.Stay != nil {
@@ -127,7 +127,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	}
 	// It may have muted itself since the copy. A roster that still has the caller ignores this.
 	if cp.Migration.Stale && m.HasJoined() && !m.Policy().TwoParty {
-		m.participantState.Muted, m.route.unvouched = true, true
+		m.participantState.Muted, m.route.unvouched = true, true // nobody shares the state yet
 	}
 	if saved.Calling {
 		m.peer.call = &peerCall{failure: &store.Ending{Cause: store.CauseNodeFailure}}
@@ -140,7 +140,7 @@ func (m part) Describe(v *callinfo.Call) {
 	if id := m.Participant(); id != "" {
 		v.Membership = callinfo.Membership{
 			Room: m.room.ID, RoomName: m.room.Name, Pair: m.Policy().TwoParty, Conference: m.conference, Participant: id,
-			Muted: m.participantState.Muted || m.participantState.MutedByModerator, Held: m.onHold(),
+			Muted: m.State().Muted || m.State().MutedByModerator, Held: m.onHold(),
 		}
 	}
 }
@@ -148,7 +148,7 @@ func (m part) Describe(v *callinfo.Call) {
 func (m part) Ready() func() {
 	select {
 	case st := <-m.updates: // before a release, so that a caller who moves keeps its state
-		return func() { m.changed(*st) }
+		return func() { m.changed(st) }
 	default:
 	}
 	select {

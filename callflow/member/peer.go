@@ -95,7 +95,7 @@ func (m *Member) callPeer(a conference.Admission) {
 // AwaitPeer notes that the application of a joined caller has called the second party. The bridge then waits for the answer even
 // after a move. If the caller's own node fails, that call is lost, and the caller leaves the bridge.
 func (m *Member) AwaitPeer() {
-	if m.HasJoined() && !m.participantState.Connected {
+	if m.HasJoined() && !m.State().Connected {
 		m.peer.ringing = true
 		m.call.Failover.Save()
 	}

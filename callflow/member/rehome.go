@@ -41,7 +41,7 @@ func (m *Member) rehome(site string) {
 func (m *Member) homeIsLost() bool {
 	home, adopter := m.room.HomeSite, m.call.Node.Replication.Adopter
 	return adopter != nil && adopter.StandIn(home) == m.call.Node.Place.Site &&
-		(m.call.Failover.MigratedFrom() == home || m.Identity.peer.Node.Site != home)
+		(m.call.Failover.MigratedFrom() == home || m.Identity.Peer().Node.Site != home)
 }
 
 func (r *rehoming) tick(m *Member, now time.Time) {

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member/journey"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/sites"
@@ -41,17 +42,19 @@ type router struct {
 	where   sites.Assignment // of the conference that was entered last
 	// participant is the caller's id in that conference.
 	participant store.ParticipantID
+	mergeBegan  time.Time
 	// homeward is set while the caller goes from a local conference to the room's main one.
-	homeward   bool
-	mergeBegan time.Time
+	homeward bool
 	// localOnly is set if the caller has been in local conferences only.
 	localOnly bool
+	// focusStopped is set if the last focus has shut down, so no link that comes back would bring the conference back.
+	focusStopped bool
+	// unvouched is set until a caller who has come from another site with a stale state learns its new one.
+	unvouched bool
 	// seeksMain is set for a callee who has not found its caller in a local conference.
 	seeksMain bool
 	// quorumless is the next place to try for one who has not found it in the main conference, or zero.
-	quorumless sites.Assignment
-	// focusStopped is set if the last focus has shut down, so no link that comes back would bring the conference back.
-	focusStopped bool
+	quorumless intern.Value[sites.Assignment]
 	// displaced is when a partition took the caller out of the main conference. It is zero while the caller is there.
 	displaced time.Time
 	// unheard is as in conference.Admission.
@@ -66,8 +69,6 @@ type router struct {
 	voidCause store.ReleaseCause
 	loggedAt  time.Time
 	rehoming  rehoming
-	// unvouched is set until a caller who has come from another site with a stale state learns its new one.
-	unvouched bool
 }
 
 func newRouter(m *Member) router {
@@ -112,7 +113,7 @@ func (r *router) attempt() {
 			if errors.Is(err, conference.ErrGone) && m.peer.callee.awaitsCaller(m) {
 				failure, r.seeksMain = journey.Transient, step.Where.Kind == store.KindLocal
 				if !r.seeksMain && !m.peer.callee.reclaims(m) {
-					r.quorumless = m.service.findQuorumless(m.room.ID, step.Where.Focus.Site)
+					r.quorumless.Set(m.service.findQuorumless(m.room.ID, step.Where.Focus.Site))
 				}
 			}
 			step = r.journey.Failed(c.Now(), failure, err)
@@ -242,7 +243,7 @@ func (r *router) joinLocal(ctx context.Context, where sites.Assignment, a confer
 	if room := s.Conference().Room(); room.Version == m.room.Version && !m.Policy().TwoParty {
 		m.SetRoom(room, m.role) // one copy for all callers
 	}
-	if err := r.authorize(ctx, a.Participant, s.Conference().Row(), where, new(s.Expected())); err != nil {
+	if err := r.authorize(ctx, a.Participant, s.Conference().SharedRow(), where, new(s.Expected())); err != nil {
 		return "authorize", err
 	}
 	if m.isCallee() && conference.SpansNodes(s) {
@@ -272,7 +273,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	if err != nil {
 		return "seat", err
 	}
-	if err := r.authorize(ctx, a.Participant, got.Conference, where, got.Expected); err != nil {
+	if err := r.authorize(ctx, a.Participant, new(got.Conference), where, got.Expected); err != nil {
 		r.cancelSeat(where.Focus, a.Participant)
 		return "authorize", err
 	}
@@ -297,7 +298,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	}
 	m.service.addStay(m)
 	if got.Expected != nil { // if the conference is lost before it sends the state, the caller must not stay muted
-		m.participantState, m.unheard.unconfirmed = *got.Expected, true
+		m.participantState, m.unheard.unconfirmed = got.Expected, true
 	}
 	s.connect()
 	r.seated(s, where, "forward", got.Conference.ID)
@@ -351,7 +352,7 @@ func (s *Service) ping(node store.Place) bool {
 
 // authorize reserves money for the time in the conference, if that is billed. expected may be nil.
 func (r *router) authorize(
-	ctx context.Context, id store.ParticipantID, conf store.Conference, where sites.Assignment, expected *roster.ParticipantState,
+	ctx context.Context, id store.ParticipantID, conf *store.Conference, where sites.Assignment, expected *roster.ParticipantState,
 ) error {
 	m, c := r.member, r.member.call
 	p := c.Charge.Participant(id)

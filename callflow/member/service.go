@@ -108,7 +108,7 @@ type Service struct {
 type stayEntry struct {
 	member *Member
 	term   uint64
-	origin Origin
+	origin *Origin // a pointer, because half of the slots of a map are empty
 }
 
 // Origin is the data of a stay that the ingress has and the focus lacks.
@@ -140,7 +140,7 @@ var noRoom conference.Spec
 
 func (s *Service) addStay(m *Member) {
 	p := m.stay().Participant
-	origin := Origin{Call: p.CallID, Caller: cmp.Or(store.LocalName(m.call.Party.MobileOf), p.Caller), Called: p.Called, Ingress: p.Ingress}
+	origin := &Origin{Call: p.CallID, Caller: cmp.Or(store.LocalName(m.call.Party.MobileOf), p.Caller), Called: p.Called, Ingress: p.Ingress}
 	origin.JoinedAt = p.JoinedAt.UTC().Truncate(time.Microsecond) // as the database stores it
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -177,7 +177,7 @@ func (s *Service) Origins(callers []store.ParticipantID) map[store.ParticipantID
 	known := map[store.ParticipantID]Origin{}
 	for _, id := range callers {
 		if entry, found := s.stays[id]; found {
-			known[id] = entry.origin
+			known[id] = *entry.origin
 		}
 	}
 	return known

@@ -58,7 +58,7 @@ type connection struct {
 }
 
 func (c *connection) observe(m *Member) {
-	if peer := m.Identity.peer.Participant; m.participantState.Connected && peer != "" && peer != c.peer {
+	if peer := m.Identity.Peer().Participant; m.State().Connected && peer != "" && peer != c.peer {
 		*c = connection{peer: peer, since: m.call.Now()}
 	}
 }

@@ -323,11 +323,11 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 }
 
 // carriageOf returns what a carrier charges for the call.
-func carriageOf(routes []routing.Route, carrier string) store.Carriage {
+func carriageOf(routes []routing.Route, carrier string) *store.Carriage {
 	for _, r := range routes {
 		if r.Carrier.Name == carrier {
-			return store.Carriage{Carrier: carrier, Rate: r.Rate, Currency: r.Currency}
+			return &store.Carriage{Carrier: carrier, Rate: r.Rate, Currency: r.Currency}
 		}
 	}
-	return store.Carriage{Carrier: carrier}
+	return &store.Carriage{Carrier: carrier}
 }

@@ -26,6 +26,6 @@ func (a *attempt) ringInside(ctx context.Context) bool {
 		c.Row.SIPStatus, c.Row.Cause = status, CauseOf(outcome)
 		return false
 	}
-	c.MarkAnswered(c.Leg.Agreement(), func() { c.Charge.Stay.Answered(context.Background(), c.AnsweredAt(), store.Carriage{}) })
+	c.MarkAnswered(c.Leg.Agreement(), func() { c.Charge.Stay.Answered(context.Background(), c.AnsweredAt(), nil) })
 	return true
 }

@@ -145,7 +145,7 @@ func (f *forkedCall) beginStay(ctx context.Context, c *call.Call) {
 			return
 		}
 	}
-	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})
+	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), nil)
 }
 
 // Report has the outcome reported exactly once. The empty cause means that the call has reached its destination.

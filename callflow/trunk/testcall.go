@@ -71,9 +71,8 @@ func (c *Tester) Call(ctx context.Context, routes []routing.Route, to Call) (Tes
 	t := &testCall{caller: c, testTrace: c.begin(to)}
 	messages := c.Messages.Claim("", ladder.Peer{})
 	defer messages.Close()
-	legs := c.Legs
-	legs.Dial = messages.Dials(t.recordsDialogs(legs.Dial), ladder.Carrier)
-	t.leg = leg.New(legs, t)
+	t.leg = leg.New(&c.Legs, t)
+	t.leg.Dialer = messages.Dials(t.recordsDialogs(t.leg.Dialer), ladder.Carrier)
 	defer t.leg.Close()
 	if err := t.leg.Open(leg.Peer{}); err != nil {
 		return TestReport{}, fmt.Errorf("call %s: %w", to.To, err)

@@ -93,6 +93,7 @@ type input struct {
 	may       bool // in is of this tick, and may be heard
 	ended     bool // a remote port has no more audio
 	concealed bool // in is of this tick, and holds the jitter buffer's concealment
+	mixed     bool // own is of this tick, and in the mix that the port hears
 	activity  voice.Activity
 	detector  *voice.Detector
 	rate      int        // of detector
@@ -102,7 +103,6 @@ type input struct {
 	up        converter  // from its rate to the mix's
 	own       []int32    // as it went into the mix
 	peak      int        // no sample of own has a higher magnitude
-	mixed     bool       // own is of this tick, and in the mix that the port hears
 	whisper   whisper
 	toneless  *tonelessVoice // nil until a tap or a wire gets the voice
 }

@@ -17,15 +17,14 @@ const (
 
 // turn is a port's state in speaker selection.
 type turn struct {
-	sound  bool    // there is sound in this tick
-	level  float32 // its level in dBFS
-	score  float32 // recent level
-	quiet  int     // ticks since it last made a sound
-	hushed int     // consecutive inaudible ticks of a phone with silence suppression
-	wants  int     // ticks for which it has been clearly louder than a selected speaker
-	placed bool    // it has a slot, and is heard
-
-	talking bool // reported to watchers as an active speaker
+	sound   bool    // there is sound in this tick
+	placed  bool    // it has a slot, and is heard
+	talking bool    // reported to watchers as an active speaker
+	level   float32 // of the sound in dBFS
+	score   float32 // recent level
+	quiet   int     // ticks since it last made a sound
+	hushed  int     // consecutive inaudible ticks of a phone with silence suppression
+	wants   int     // ticks for which it has been clearly louder than a selected speaker
 }
 
 // silent returns the state of a port that has made no sound yet.

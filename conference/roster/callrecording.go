@@ -93,10 +93,10 @@ func (r *Roster) StartCallRecording(now time.Time, rec Recording, both Parties) 
 
 // ReviewCallRecording ends a requested recording whose parties have changed, or do not want it any more. It waits for a lost party.
 func (r *Roster) ReviewCallRecording(now time.Time, both Parties) []Event {
-	if r.ended || !r.recording.Requested() {
+	if r.ended || !r.Recording().Requested() {
 		return nil
 	}
-	call, s := r.recording.Call, r.step(now, By{})
+	call, s := r.Recording().Call, r.step(now, By{})
 	isStranger := func(m *Member) bool { return !slices.Contains(call.Parties[:], m.ID) }
 	switch _, wanted := both.Requester(); {
 	case slices.ContainsFunc(r.members, isStranger), len(r.members) == 1 && !r.peerLost:

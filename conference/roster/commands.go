@@ -214,7 +214,7 @@ func (r *Roster) owner() *Member {
 
 // end ends the conference, and its recording unless that continues elsewhere.
 func (s *step) end(cause store.ReleaseCause) {
-	if s.r.recording.On() && cause != store.CauseMoved {
+	if s.r.Recording().On() && cause != store.CauseMoved {
 		s.stopRecording(RecordingStopped, store.RecordingEnded)
 	}
 	s.emit(Event{Kind: Ended, Cause: cause})

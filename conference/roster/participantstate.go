@@ -3,6 +3,7 @@ package roster
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -53,8 +54,8 @@ type ParticipantState struct {
 	// Next is the destination of a bridge's party that was transferred to a party of another call; nil if it stays.
 	Next *Spec `json:"next,omitempty"`
 	// Failure is the outcome of the bridge's last transfer, if that has failed.
-	Failure TransferFailure `json:"transferFailure,omitzero"`
-	Bridge  BridgeState     `json:"bridge,omitzero"`
+	Failure TransferFailure           `json:"transferFailure,omitzero"`
+	Bridge  intern.Value[BridgeState] `json:"bridge,omitzero"`
 }
 
 // BridgeState is what the focus of a bridge tells a party beside the roster.
@@ -70,7 +71,7 @@ type BridgeState struct {
 // Lasting returns the state without the fields that announce something, which the next conference must not get.
 func (st ParticipantState) Lasting() ParticipantState {
 	st.Leaving, st.Homeward, st.Next, st.Failure = false, false, nil, TransferFailure{}
-	st.Bridge = BridgeState{} // it would be stored with the event of its return
+	st.Bridge.Set(BridgeState{}) // it would be stored with the event of its return
 	return st
 }
 
@@ -83,7 +84,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
 		Order: m.Order, Whisper: m.Whisper, Bans: r.bans, Sharing: r.sharing,
 		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
-		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
+		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.Recording(), Connected: r.rules().twoParty &&
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	st.AnswerBy = r.AnswerBy(id)
@@ -95,7 +96,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 func (r *Roster) Newcomer(role store.Role) ParticipantState {
 	return ParticipantState{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
 		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby, Bans: r.bans, Sharing: r.sharing, Timetable: r.Timetable(),
-		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Captions: r.Captions()}
+		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.Recording(), Captions: r.Captions()}
 }
 
 // bridge joins what two conferences have decided while they did not know of each other: the stricter one wins.
@@ -176,7 +177,7 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		s.moderatorIn()
 	}
 	s.resumeCaptions(st.Captions)
-	if rec := st.Recording; rec.On() && !r.recording.On() && r.recorded < rec.ID { // ids grow with time
+	if rec := st.Recording; rec.On() && !r.Recording().On() && r.recorded < rec.ID { // ids grow with time
 		s.nextSegment(rec)
 	}
 	return s.events, nil

@@ -24,7 +24,7 @@ type Recording struct {
 func (r Recording) On() bool { return r.ID != "" }
 
 // Recording returns the active recording, or the zero Recording.
-func (r *Roster) Recording() Recording { return r.recording }
+func (r *Roster) Recording() Recording { return r.recording.Get() }
 
 // StartRecording starts rec, and fills in its Segment, Since and By. It does nothing if a recording is active. It returns
 // ErrForbidden unless a moderator or the API asks, and ErrNoRecording if the room's settings disable recording.
@@ -50,7 +50,7 @@ func (r *Roster) RecordAlways(now time.Time, rec Recording) []Event {
 }
 
 func (s *step) startRecording(rec Recording) {
-	if s.r.recording.On() {
+	if s.r.Recording().On() {
 		return
 	}
 	rec.Segment, rec.Since, rec.By = 1, s.now.UnixMicro(), s.by.String()
@@ -60,7 +60,7 @@ func (s *step) startRecording(rec Recording) {
 // StopRecording stops the active recording, if any. In a room that is always recorded, only the API may do so.
 func (r *Roster) StopRecording(now time.Time, by By) ([]Event, error) {
 	return r.moderate(now, by, func(s *step) error {
-		if !r.recording.On() {
+		if !r.Recording().On() {
 			return nil
 		}
 		if r.settings.Record == store.RecordAlways && by.API == "" {
@@ -73,7 +73,7 @@ func (r *Roster) StopRecording(now time.Time, by By) ([]Event, error) {
 
 // EndRecording ends the active recording, if any, before the participants leave for a conference that does not continue it.
 func (r *Roster) EndRecording(now time.Time) []Event {
-	if r.ended || !r.recording.On() {
+	if r.ended || !r.Recording().On() {
 		return nil
 	}
 	s := r.step(now, By{})
@@ -82,13 +82,13 @@ func (r *Roster) EndRecording(now time.Time) []Event {
 }
 
 func (s *step) stopRecording(kind Kind, why store.RecordingEnd) {
-	rec := s.r.recording
+	rec := s.r.Recording()
 	s.emit(Event{Kind: kind, Recording: &rec, Reason: why})
 }
 
 // RecordingLost records that a recording has failed. It ignores a segment that is not the current one.
 func (r *Roster) RecordingLost(now time.Time, id store.RecordingID, segment int, why store.RecordingEnd) []Event {
-	if r.ended || r.recording.ID != id || r.recording.Segment != segment {
+	if r.ended || r.Recording().ID != id || r.Recording().Segment != segment {
 		return nil
 	}
 	s := r.step(now, By{})
@@ -98,11 +98,11 @@ func (r *Roster) RecordingLost(now time.Time, id store.RecordingID, segment int,
 
 // NextSegment continues the recording in a new segment.
 func (r *Roster) NextSegment(now time.Time) []Event {
-	if r.ended || !r.recording.On() {
+	if r.ended || !r.Recording().On() {
 		return nil
 	}
 	s := r.step(now, By{})
-	s.nextSegment(r.recording)
+	s.nextSegment(r.Recording())
 	return s.events
 }
 

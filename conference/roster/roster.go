@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -73,35 +74,35 @@ func SettingsOf(r Spec) Settings {
 
 // Roster is the state of one conference. Create one with Start or Replay.
 type Roster struct {
-	settings   Settings
-	members    []*Member // by arrival
-	byID       map[store.ParticipantID]*Member
-	programs   int // among the members
-	inLobby    int // likewise
-	lobby      Lobby
-	bans       *BanList
-	sharing    Sharing
-	locked     bool
-	allMuted   bool
-	open       bool      // not moderated, or a moderator has been in
-	endAt      time.Time // zero: no end is scheduled
-	endCause   store.ReleaseCause
-	time       timekeeping
-	parted     time.Time // when the first participant rejoined from a lost conference, before any moderator
-	alone      time.Time // since when a connected party has been alone, or zero
-	peerLost   bool      // the other one was lost, and may rejoin
-	leftBehind bool      // the transferor of its only party has gone
-	transfer   transfer  // of a bridge
-	deserted   bool      // the last caller to leave an ad-hoc conference has hung up
-	ended      bool
-	continued  bool              // a participant has rejoined from another conference
-	recording  Recording         // zero: not recording
-	recorded   store.RecordingID // the last one that has ended here
-	captions   captionState
-	question   stayQuestion
+	settings       Settings
+	members        []*Member // by arrival
+	byID           map[store.ParticipantID]*Member
+	programs       int // among the members
+	inLobby        int // likewise
+	lobby          Lobby
+	bans           *BanList
+	sharing        Sharing
+	locked         bool
+	allMuted       bool
+	open           bool      // not moderated, or a moderator has been in
+	endAt          time.Time // zero: no end is scheduled
+	endCause       store.ReleaseCause
+	time           timekeeping
+	parted         time.Time // when the first participant rejoined from a lost conference, before any moderator
+	alone          time.Time // since when a connected party has been alone, or zero
+	peerLost       bool      // the other one was lost, and may rejoin
+	leftBehind     bool      // the transferor of its only party has gone
+	transfer       transfer  // of a bridge
+	deserted       bool      // the last caller to leave an ad-hoc conference has hung up
+	ended          bool
+	continued      bool                    // a participant has rejoined from another conference
+	breakoutWarned bool                    // of the end of the breakout timer
+	recording      intern.Value[Recording] // zero: not recording
+	recorded       store.RecordingID       // the last one that has ended here
+	captions       captionState
+	question       stayQuestion
 
-	breakout       Breakout
-	breakoutWarned bool // of the end of its timer
+	breakout Breakout
 }
 
 // Start returns the roster of a new, empty conference, and its first event.
@@ -277,10 +278,11 @@ func (r *Roster) apply(e Event) {
 		r.ended = true
 	case RecordingStarted, RecordingResumed:
 		if e.Recording != nil {
-			r.recording = *e.Recording
+			r.recording.Set(*e.Recording)
 		}
 	case RecordingStopped, RecordingFailed:
-		r.recorded, r.recording = r.recording.ID, Recording{}
+		r.recorded = r.Recording().ID
+		r.recording.Set(Recording{})
 	case CaptionsStarted, CaptionsResumed, CaptionsStopped:
 		r.captions.apply(e)
 	default:

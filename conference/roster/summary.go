@@ -53,8 +53,8 @@ func (r *Roster) Summary(now time.Time) []Event {
 	if q := r.question; !q.until.IsZero() {
 		events = append(events, Event{Kind: StayAsked, At: now, Participant: q.to, Until: q.until})
 	}
-	if r.recording.On() {
-		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: new(r.recording)})
+	if r.Recording().On() {
+		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: new(r.Recording())})
 	}
 	if c := r.Captions(); c != nil {
 		events = append(events, Event{Kind: CaptionsStarted, At: now, Captions: c})

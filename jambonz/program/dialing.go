@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -54,7 +55,7 @@ func (dl *dialer) callee() callinfo.Call {
 	me := dl.line.Call()
 	return callinfo.Call{
 		Parent: me.Known, Account: me.Account, Application: me.Application, Direction: "out", From: me.From,
-		Payload: callinfo.Payload{Dialect: me.Payload.Dialect, From: me.Payload.From},
+		Payload: intern.Of(callinfo.Payload{Dialect: me.Payload.Get().Dialect, From: me.Payload.Get().From}),
 	}
 }
 
@@ -63,7 +64,7 @@ func (d dialed) outcome() object {
 	if d.Cause == "" {
 		o["dial_call_status"] = "completed"
 	}
-	if id := d.call.Response.SIPCallID; id != "" {
+	if id := d.call.Response.Get().SIPCallID; id != "" {
 		o["dial_sbc_callid"] = id
 	}
 	return o
@@ -166,8 +167,9 @@ func (dl *dialer) winner(results <-chan dialed) dialed {
 
 func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results chan<- dialed) rung {
 	callee := &outboundCall{notify: dl.client.notifyStatus, view: dl.callee()}
-	callee.view.To, callee.view.Payload.To = target.String(), target.String()
-	callee.view.Payload.From = cmp.Or(v.CallerID, callee.view.Payload.From)
+	payload := callee.view.Payload.Get()
+	payload.From, payload.To = cmp.Or(v.CallerID, payload.From), target.String()
+	callee.view.To, callee.view.Payload = target.String(), intern.Of(payload)
 	dl.mu.Lock()
 	r.To, r.Trusted, r.Headers = target, dl.app.Trusted, v.Headers.Allowed
 	if hook := cmp.Or(target.ConfirmHook, v.ConfirmHook); hook.URL != "" {
@@ -179,7 +181,7 @@ func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results c
 		r.To.Trunk = ""
 		dl.line.Note("dial", "ignored: target."+TrunkNotAllowed)
 	}
-	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
+	r.Payload, r.Capture, r.Responded = payload, calleeCapture(v, r.Room, callee.view), callee.responded
 	r.Watched = dl.client.reaches(dl.current().StatusHook)
 	r.OnOutcome = func(call store.CallID, e store.Ending) { results <- dialed{e, callee.conclude(call, e)} }
 	id, err := dl.line.Ring(r)

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,7 +32,7 @@ func (o *outboundCall) responded(id store.CallID, r callinfo.Response) {
 	if o.over {
 		return
 	}
-	o.view.Known, o.view.Response = id, r
+	o.view.Known, o.view.Response = id, intern.Of(r)
 	o.report(callinfo.Response{SIPCallID: r.SIPCallID})
 	o.report(r)
 	if r.Status >= 200 && len(o.finals) < maxFinals {
@@ -42,7 +43,7 @@ func (o *outboundCall) responded(id store.CallID, r callinfo.Response) {
 func (o *outboundCall) report(r callinfo.Response) {
 	if status := progressOf(r); !slices.Contains(o.reported, status) {
 		ringing := o.view
-		ringing.Status, ringing.Response, o.reported = callinfo.Ringing, r, append(o.reported, status)
+		ringing.Status, ringing.Response, o.reported = callinfo.Ringing, intern.Of(r), append(o.reported, status)
 		o.notify(ringing)
 	}
 }
@@ -73,7 +74,7 @@ func (o *outboundCall) outcome(id store.CallID, e store.Ending) callinfo.Call {
 	}
 	c := ended(o.view, e)
 	if i := slices.IndexFunc(o.finals, func(r callinfo.Response) bool { return r.Status == c.SIPStatus }); i >= 0 {
-		c.Response = o.finals[i]
+		c.Response.Set(o.finals[i])
 	}
 	if e.Cause != "" && !o.failed {
 		o.failed = true

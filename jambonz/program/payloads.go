@@ -29,14 +29,14 @@ func (cl *client) withCallInfo(data object) object {
 func Facts(c callinfo.Call) map[string]any {
 	from, to := numbersOf(c)
 	status, phrase := responseOf(c)
-	id := cmp.Or(c.Response.SIPCallID, c.SIPCallID)
+	id := cmp.Or(c.Response.Get().SIPCallID, c.SIPCallID)
 	o := object{
 		"call_sid": c.Known, "account_sid": c.Account, "application_sid": c.Application, "direction": c.Direction + "bound",
 		"from": from, "to": to, "caller_id": from, "caller_name": c.Name, "call_id": id, "sbc_callid": id,
 		"call_status": statusOf(c), "sip_status": status, "sip_reason": phrase,
 		"trace_id": strings.ReplaceAll(string(cmp.Or(c.ID, c.Known)), "-", ""), // as in package tracing
 	}
-	optional := map[string]string{"verstat": c.Verstat, "parent_call_sid": string(c.Parent), "originating_sip_ip": c.Payload.Source}
+	optional := map[string]string{"verstat": c.Verstat, "parent_call_sid": string(c.Parent), "originating_sip_ip": c.Payload.Get().Source}
 	for name, value := range optional {
 		if value != "" {
 			o[name] = value
@@ -45,11 +45,11 @@ func Facts(c callinfo.Call) map[string]any {
 	return o
 }
 
-func speaksJambonz(c callinfo.Call) bool { return c.Payload.Dialect == store.DialectJambonz }
+func speaksJambonz(c callinfo.Call) bool { return c.Payload.Get().Dialect == store.DialectJambonz }
 
 func numbersOf(c callinfo.Call) (from, to string) {
 	if speaksJambonz(c) {
-		return cmp.Or(c.Payload.From, c.From), cmp.Or(c.Payload.To, c.To)
+		return cmp.Or(c.Payload.Get().From, c.From), cmp.Or(c.Payload.Get().To, c.To)
 	}
 	return c.From, c.To
 }
@@ -57,11 +57,11 @@ func numbersOf(c callinfo.Call) (from, to string) {
 // responseOf returns the latest SIP status of a call's INVITE, and its reason phrase.
 func responseOf(c callinfo.Call) (status int, phrase string) {
 	status = c.SIPStatus
-	if c.Status == callinfo.Ringing && c.Response.Status < 200 {
-		status = c.Response.Status
+	if c.Status == callinfo.Ringing && c.Response.Get().Status < 200 {
+		status = c.Response.Get().Status
 	}
-	if status = cmp.Or(status, 100); status == c.Response.Status {
-		phrase = c.Response.Phrase
+	if status = cmp.Or(status, 100); status == c.Response.Get().Status {
+		phrase = c.Response.Get().Phrase
 	}
 	return status, cmp.Or(phrase, signaling.Phrase(status))
 }
@@ -71,7 +71,7 @@ func statusOf(c callinfo.Call) string {
 	case c.Status == callinfo.Answered:
 		return "in-progress"
 	case c.Status == callinfo.Ringing:
-		return progressOf(c.Response)
+		return progressOf(c.Response.Get())
 	case !c.AnsweredAt.IsZero():
 		return "completed"
 	case speaksJambonz(c) && c.Direction == "out":
@@ -125,7 +125,7 @@ func sipMessage(c callinfo.Call, invite callinfo.Invite) object {
 		}
 		headers[h.Name] = h.Value
 	}
-	from, to := cmp.Or(c.Payload.From, c.From), cmp.Or(c.Payload.To, c.To)
+	from, to := cmp.Or(c.Payload.Get().From, c.From), cmp.Or(c.Payload.Get().To, c.To)
 	uriOf := func(user string) string { return fmt.Sprintf("sip:%s@unknown.invalid", url.PathEscape(user)) }
 	for name, value := range map[string]string{"from": "<" + uriOf(from) + ">", "to": "<" + uriOf(to) + ">", "call-id": c.SIPCallID} {
 		headers[name] = cmp.Or(headers[name], value)

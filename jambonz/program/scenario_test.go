@@ -21,6 +21,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/internal/isolate"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
@@ -134,7 +135,7 @@ func (n *testNode) newLine(id store.CallID, refuses map[string]error) *fakeLine 
 	l.call = callinfo.Call{
 		ID: id, Known: id, Customer: "customer", Account: "account", Application: "application", Direction: "in",
 		From: "100", To: "200", Name: "Ann", SIPCallID: "sip-call-id", Status: callinfo.Ringing, Node: store.Place{Site: "west"},
-		Payload: callinfo.Payload{Dialect: n.program.Dialect, To: "+200"},
+		Payload: intern.Of(callinfo.Payload{Dialect: n.program.Dialect, To: "+200"}),
 	}
 	if id != "call" {
 		l.name = string(id) + ": "

@@ -152,6 +152,6 @@ func (r *retriever) authorize() error {
 	if c.Charge.Stay == nil {
 		c.Charge.Stay = c.Node.Billing.Unpaid(c.Charge.Participant(store.NewParticipantID()))
 	}
-	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})
+	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), nil)
 	return nil
 }

@@ -49,7 +49,7 @@ func (t *TestCallee) ServeInvite(ctx context.Context, in *signaling.Invite) {
 		return
 	}
 	c := &call{callee: t, confirms: !strings.HasSuffix(number, Machine), answered: t.Legs.Clock.Now()}
-	c.leg = leg.New(t.Legs, c)
+	c.leg = leg.New(&t.Legs, c)
 	if !c.answer(ctx, in) {
 		c.leg.Close()
 		return

@@ -62,7 +62,7 @@ func testCorrection(f *fixture) {
 
 // withCall adds the voice call that the stay came by, from two minutes before, at 0.01 a minute.
 func withCall(f *fixture, p store.Participant) store.Participant {
-	p.Leg = store.Leg{ID: store.NewParticipantID(), Since: p.JoinedAt.Add(-2 * time.Minute), Rate: store.Rate{TariffID: f.tariff.ID,
+	p.Leg = store.Leg{ID: store.NewParticipantID(), Since: p.JoinedAt.Add(-2 * time.Minute), Rate: &store.Rate{TariffID: f.tariff.ID,
 		Service: store.ServiceIncoming, Prefix: "18", From: t0.Add(-time.Hour),
 		Price: store.Price{PerMinute: money.MustParse("0.01"), First: time.Minute, Next: time.Second, Connect: money.MustParse("0.05"), Zone: "Europe/Berlin"}}}
 	return p
@@ -72,7 +72,7 @@ func withCall(f *fixture, p store.Participant) store.Participant {
 func recordWithCall(p store.Participant, minutes int) store.XDR {
 	x := record(p, minutes)
 	leg := record(p, minutes+2)
-	leg.ID, leg.Service, leg.Rate, leg.StartedAt = p.Leg.ID, p.Leg.Rate.Service, p.Leg.Rate, p.Leg.Since
+	leg.ID, leg.Service, leg.Rate, leg.StartedAt = p.Leg.ID, p.Leg.Rate.Service, *p.Leg.Rate, p.Leg.Since
 	leg.EndedAt, leg.RecordedAt = x.EndedAt, x.RecordedAt
 	leg.Amount = money.Amount(minutes+2) * leg.Rate.PerMinute
 	leg.Quality, leg.Inbound, leg.Outbound = nil, store.Score{}, store.Score{}
@@ -128,7 +128,7 @@ func testCallThatLedIn(f *fixture) {
 		p := withCall(f, f.participant(f.open(name)))
 		p.Leg.Rate.Service = store.ServiceOutgoing
 		call := p
-		call.ConferenceID, call.Opened, call.CalledOut, call.Leg, call.Rate = "", nil, true, store.Leg{}, p.Leg.Rate
+		call.ConferenceID, call.Opened, call.CalledOut, call.Leg, call.Rate = "", nil, true, store.Leg{}, *p.Leg.Rate
 		f.must(f.s.BeginCall(ctx, call, money.Unit, store.CallLimits{AtOnce: 10, ADay: 1000 * money.Unit}))
 		guess := record(call, 1)
 		guess.Service, guess.Provisional, guess.Cause = store.ServiceOutgoing, true, store.CauseNodeFailure

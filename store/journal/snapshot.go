@@ -55,7 +55,15 @@ func copyOfStay(p store.Participant) store.Participant {
 		toUTC(&p.Gaps[i].From, &p.Gaps[i].Until)
 	}
 	toUTC(&p.JoinedAt, &p.LeftAt, &p.Leg.Since)
-	asStored(&p.Rate, &p.Leg.Rate, &p.Carriage.Rate)
+	asStored(&p.Rate)
+	if p.Leg.Rate != nil {
+		p.Leg.Rate = new(*p.Leg.Rate)
+		asStored(p.Leg.Rate)
+	}
+	if p.Carriage != nil {
+		p.Carriage = new(*p.Carriage)
+		asStored(&p.Carriage.Rate)
+	}
 	if p.Opened != nil {
 		p.Opened = new(copyOfConference(*p.Opened))
 	}

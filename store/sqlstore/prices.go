@@ -141,7 +141,7 @@ func legOf(l store.Leg) string {
 	if l.IsZero() {
 		return ""
 	}
-	return mustJSON(storedLeg{ID: l.ID, Since: micros(l.Since), storedRate: storedRateOf(l.Rate)})
+	return mustJSON(storedLeg{ID: l.ID, Since: micros(l.Since), storedRate: storedRateOf(*l.Rate)})
 }
 
 // storedCarriage is the stored form of a carrier's price.
@@ -152,23 +152,26 @@ type storedCarriage struct {
 }
 
 // carriageOf is the value of the column carriage: text that is empty where nothing is known.
-func carriageOf(c store.Carriage) string {
-	if c.Carrier == "" {
+func carriageOf(c *store.Carriage) string {
+	if c == nil || c.Carrier == "" {
 		return ""
 	}
 	return mustJSON(storedCarriage{c.Carrier, c.Currency, storedRateOf(c.Rate)})
 }
 
 // carriageTo scans the column carriage.
-type carriageTo struct{ carriage *store.Carriage }
+type carriageTo struct{ carriage **store.Carriage }
 
 func (r carriageTo) Scan(v any) error {
 	var k storedCarriage
 	if err := (asJSON{&k}).Scan(v); err != nil {
 		return fmt.Errorf("a carrier's price: %w", err)
 	}
-	*r.carriage = store.Carriage{Carrier: k.Carrier, Currency: k.Currency}
-	return k.to(&r.carriage.Rate)
+	if *r.carriage = nil; k.Carrier == "" {
+		return nil
+	}
+	*r.carriage = &store.Carriage{Carrier: k.Carrier, Currency: k.Currency}
+	return k.to(&(*r.carriage).Rate)
 }
 
 // legTo scans the column leg.
@@ -179,6 +182,9 @@ func (r legTo) Scan(v any) error {
 	if err := (asJSON{&k}).Scan(v); err != nil {
 		return fmt.Errorf("the voice call of a stay: %w", err)
 	}
-	*r.leg = store.Leg{ID: k.ID}
-	return errors.Join(instant{&r.leg.Since}.Scan(k.Since), k.to(&r.leg.Rate))
+	if *r.leg = (store.Leg{ID: k.ID}); r.leg.IsZero() {
+		return nil
+	}
+	r.leg.Rate = new(store.Rate)
+	return errors.Join(instant{&r.leg.Since}.Scan(k.Since), k.to(r.leg.Rate))
 }

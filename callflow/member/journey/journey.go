@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/intern"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -69,14 +70,14 @@ const (
 type Journey struct {
 	Here store.Place
 
-	setback    setback
-	returns    bool // the caller has lost a conference
+	setback    intern.Value[setback]
 	began      time.Time
 	timedFrom  time.Time // the start of the timeout
 	due        time.Time
-	tries      int
-	over       sites.Assignment // the last one found to have ended
+	over       intern.Value[sites.Assignment] // the last one found to have ended
 	where      sites.Assignment
+	tries      int32
+	returns    bool      // the caller has lost a conference
 	around     bool      // there is no way around the node that is asked
 	probed     bool      // see AwaitsFailover
 	takeoverBy time.Time // likewise
@@ -84,14 +85,14 @@ type Journey struct {
 
 // Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
 func (j *Journey) Begin(now time.Time, returns bool) {
-	j.returns, j.began, j.timedFrom, j.due, j.tries, j.over = returns, now, now, now, 0, sites.Assignment{}
+	j.returns, j.began, j.timedFrom, j.due, j.tries, j.over = returns, now, now, now, 0, intern.Value[sites.Assignment]{}
 }
 
 // Due returns the time of the next attempt.
 func (j *Journey) Due() time.Time { return j.due }
 
 // Over returns the last assignment whose conference was found to have ended, or zero.
-func (j *Journey) Over() sites.Assignment { return j.over }
+func (j *Journey) Over() sites.Assignment { return j.over.Get() }
 
 // Took returns the time since Begin.
 func (j *Journey) Took(now time.Time) time.Duration { return now.Sub(j.began) }
@@ -101,7 +102,7 @@ func (j *Journey) Next(now time.Time) Step {
 	if now.Before(j.due) {
 		return Step{Kind: Wait}
 	}
-	return Step{Kind: Locate, Where: j.over}
+	return Step{Kind: Locate, Where: j.Over()}
 }
 
 // Located handles the result of Locate. suspected is set if other callers have recently failed to reach that node.
@@ -111,12 +112,12 @@ func (j *Journey) Located(now time.Time, where sites.Assignment, suspected bool,
 		return j.Failed(now, Transient, err)
 	}
 	if suspected && where.Focus.Site != j.Here.Site {
-		j.setback.suspect(where.Focus, now)
+		j.suspect(where.Focus, now)
 	}
-	switch {
-	case where.Focus == j.Here || where.Focus != j.setback.from:
+	switch s := j.setback.Get(); {
+	case where.Focus == j.Here || where.Focus != s.from:
 		return Step{Kind: Enter, Where: where}
-	case j.setback.times > maxReturns:
+	case s.times > maxReturns:
 		return Step{Kind: Around, Where: where}
 	}
 	return Step{Kind: Ping, Where: where}
@@ -127,7 +128,7 @@ func (j *Journey) Pinged(now time.Time, responds, lives bool) Step {
 	switch {
 	case responds:
 		return Step{Kind: Enter, Where: j.where}
-	case !j.around && lives && j.where.Focus.Site == j.Here.Site && now.Sub(j.setback.first) >= partitionTime:
+	case !j.around && lives && j.where.Focus.Site == j.Here.Site && now.Sub(j.setback.Get().first) >= partitionTime:
 		return Step{Kind: Around, Where: j.where}
 	}
 	return j.Failed(now, Transient, errStillSilent)
@@ -135,12 +136,13 @@ func (j *Journey) Pinged(now time.Time, responds, lives bool) Step {
 
 // Found handles the result of Around. An error means that there is no path.
 func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step {
-	unheard := j.setback.times > maxReturns
+	s := j.setback.Get()
+	unheard := s.times > maxReturns
 	switch {
 	case err == nil:
 		j.where = around
 		return Step{Kind: Enter, Where: around}
-	case unheard && min(now.Sub(j.setback.first), now.Sub(j.setback.heard)) > returnTime:
+	case unheard && min(now.Sub(s.first), now.Sub(s.heard)) > returnTime:
 		return j.Failed(now, Final, fmt.Errorf("%w: %w", errNoAudio, err))
 	case unheard:
 		j.around = true
@@ -182,7 +184,7 @@ func (j *Journey) AwaitsFailover(now time.Time, d Doubt) bool {
 // Failed handles a failed attempt.
 func (j *Journey) Failed(now time.Time, f Failure, err error) Step {
 	if f == Ended {
-		j.over = j.where
+		j.over.Set(j.where)
 	}
 	switch {
 	case f == Taken:

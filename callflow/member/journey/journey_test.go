@@ -159,8 +159,8 @@ func TestReturnsInARow(t *testing.T) {
 		t.Helper()
 		now = now.Add(after)
 		j.Lost(node, now)
-		if j.setback.times != want || j.setback.from != node {
-			t.Errorf("%+v, want %d times %v", j.setback, want, node)
+		if s := j.setback.Get(); s.times != want || s.from != node {
+			t.Errorf("%+v, want %d times %v", s, want, node)
 		}
 	}
 	lost(near, 0, 1)
@@ -175,9 +175,9 @@ func TestReturnsInARow(t *testing.T) {
 	j.Returned(near, now)
 	lost(third, time.Second, 1) // it was never back
 
-	j.setback.suspect(near, now) // others have lost it
+	j.suspect(near, now) // others have lost it
 	lost(near, time.Second, maxReturns+1)
-	j.setback.suspect(near, now)
+	j.suspect(near, now)
 	lost(near, time.Second, maxReturns+2)
 }
 

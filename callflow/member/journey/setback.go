@@ -27,24 +27,27 @@ type setback struct {
 
 // Lost records that the caller's focus has fallen silent.
 func (j *Journey) Lost(node store.Place, now time.Time) {
-	s := &j.setback
+	s := j.setback.Get()
 	if s.from != node || s.back.IsZero() || now.Sub(s.back) >= steadyTime {
-		*s = setback{from: node, first: now}
+		s = setback{from: node, first: now}
 	}
 	s.times++
+	j.setback.Set(s)
 }
 
 // Heard notes until when audio passed before a loss. So the interruptions of a link that flaps do not add up to returnTime.
 func (j *Journey) Heard(until time.Time) {
-	if back := j.setback.back; !back.IsZero() && until.Sub(back) >= provenTime {
-		j.setback.heard = until
+	if s := j.setback.Get(); !s.back.IsZero() && until.Sub(s.back) >= provenTime {
+		s.heard = until
+		j.setback.Set(s)
 	}
 }
 
 // Returned records where the caller has rejoined.
 func (j *Journey) Returned(to store.Place, now time.Time) {
-	if to == j.setback.from {
-		j.setback.back = now
+	if s := j.setback.Get(); to == s.from {
+		s.back = now
+		j.setback.Set(s)
 	}
 }
 
@@ -53,18 +56,20 @@ func (j *Journey) Returned(to store.Place, now time.Time) {
 func (j *Journey) Unanswered(node store.Place, responds bool, now time.Time) {
 	switch {
 	case responds:
-		j.setback = setback{from: node, times: maxReturns + 1, first: now, back: now}
-	case j.setback.from != node:
-		j.setback = setback{from: node, times: 1, first: now}
+		j.setback.Set(setback{from: node, times: maxReturns + 1, first: now, back: now})
+	case j.setback.Get().from != node:
+		j.setback.Set(setback{from: node, times: 1, first: now})
 	}
 }
 
 // suspect raises a node's loss count so that one more loss reaches the limit.
-func (s *setback) suspect(node store.Place, now time.Time) {
+func (j *Journey) suspect(node store.Place, now time.Time) {
+	s := j.setback.Get()
 	if s.from != node {
-		*s = setback{from: node, first: now}
+		s = setback{from: node, first: now}
 	}
 	if s.times < maxReturns {
 		s.times, s.back = maxReturns, now
 	}
+	j.setback.Set(s)
 }

@@ -57,9 +57,9 @@ func (s Service) Play(c *call.Call, room conference.Spec) (stop func()) {
 		}
 		offering.Go(func() { _ = c.Contain(func() { st.offerUntilDone(ctx) }) })
 	})
-	c.Leg.Early.Listen(st)
+	c.Leg.Early().Listen(st)
 	return func() {
-		c.Leg.Early.Listen(nil)
+		c.Leg.Early().Listen(nil)
 		cancel()
 		offering.Wait()
 	}
