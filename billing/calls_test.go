@@ -51,7 +51,8 @@ func (w *world) call() *Stay {
 	stay, err := w.service.AuthorizeCall(w.t.Context(), w.called(person), w.room.Name, false)
 	w.must(err)
 	w.clock.Advance(10 * time.Second)
-	carriage := &store.Carriage{Carrier: "Example", Currency: "USD", Rate: store.Rate{Price: store.Price{PerMinute: 10_000, First: time.Second, Next: time.Second}}}
+	carriage := &store.Carriage{Carrier: "Example", Currency: "USD",
+		Rate: store.Rate{Price: store.Price{PerMinute: 10_000, First: time.Second, Next: time.Second}}}
 	stay.Answered(w.t.Context(), w.clock.Now(), carriage)
 	return stay
 }

@@ -114,7 +114,8 @@ func TestExternalBillingOfDisownedStays(t *testing.T) {
 	continued.Disown()
 	stall := stalled.Began().Add(time.Second)
 	stalled.DisownUnreplicated(ending.Evidence{SilentSince: stall, StalledSince: stall})
-	recovered.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now(), LastStall: ending.Stall{Since: stall, Until: stall.Add(time.Second)}})
+	short := ending.Stall{Since: stall, Until: stall.Add(time.Second)}
+	recovered.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now(), LastStall: short})
 	unknown.DisownUnreplicated(ending.Evidence{SilentSince: w.clock.Now().Add(-time.Second)})
 	var stops []string
 	for _, r := range told(t, server, 6) {

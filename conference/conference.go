@@ -83,6 +83,9 @@ func newConference(h *Host, a Admission) *Conference {
 func (c *Conference) ID() store.ConferenceID { return c.row.ID }
 func (c *Conference) Row() store.Conference  { return *c.row }
 
+// SharedRow is Row without a copy, for stays that keep it. It must not be modified.
+func (c *Conference) SharedRow() *store.Conference { return c.row }
+
 // Room returns the room as it was when the conference started. The value is shared and must not be modified.
 func (c *Conference) Room() *Spec { return c.room }
 
@@ -488,6 +491,3 @@ func (c *Conference) releaseAll(cause store.ReleaseCause, reason string) {
 		c.finish(reason)
 	}
 }
-
-// SharedRow is Row without a copy, for stays that keep it. It must not be modified.
-func (c *Conference) SharedRow() *store.Conference { return c.row }

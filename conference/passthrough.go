@@ -72,7 +72,8 @@ func (c *Conference) partners() (both roster.Parties) {
 	}
 	for i, m := range c.roster.Members() {
 		s := c.seats[m.ID]
-		if s == nil || s.leg.Get().Audio == "" || !talksToOne(c.roster, m.ID) { // an application has no leg, and a node of 0.2.0 reports none
+		// An application has no leg, and a node of 0.2.0 reports none.
+		if s == nil || s.leg.Get().Audio == "" || !talksToOne(c.roster, m.ID) {
 			return roster.Parties{}
 		}
 		leg := s.leg.Get()

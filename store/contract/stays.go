@@ -333,7 +333,8 @@ func testCallBecomesStay(f *fixture) {
 	in.ConferenceID, in.IngressTerm, in.JoinedAt = c.ID, 2, call.JoinedAt.Add(time.Minute)
 	in.Leg = store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: new(call.Rate)}
 	in.Rate.Service, in.Rate.PerMinute = store.ServiceConferencing, 7
-	in.Carriage = &store.Carriage{Carrier: "gateway", Currency: "USD", Rate: store.Rate{Service: store.ServiceOutgoing, Price: store.Price{PerMinute: 3}}}
+	in.Carriage = &store.Carriage{Carrier: "gateway", Currency: "USD",
+		Rate: store.Rate{Service: store.ServiceOutgoing, Price: store.Price{PerMinute: 3}}}
 	f.must(f.s.TakeStay(ctx, in, 2*money.Unit))
 	f.must(f.s.TakeStay(ctx, call, 0)) // it comes late
 	got, err := f.s.Participant(ctx, f.own, call.ID)
