@@ -7,8 +7,6 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-
-	"github.com/conclave-voice/conclave/internal/intern"
 )
 
 // Keys lists the keys of a struct's JSON object, with those of embedded structs. A key that two fields have is listed twice.
@@ -81,7 +79,7 @@ func encodesItself(t reflect.Type) bool {
 
 // interned returns the type that an intern.Value holds, and nil for any other type.
 func interned(t reflect.Type) reflect.Type {
-	if t.PkgPath() != reflect.TypeFor[intern.Value[bool]]().PkgPath() {
+	if !strings.HasSuffix(t.PkgPath(), "/internal/intern") { // testenv imports nothing of the product
 		return nil
 	}
 	get, _ := t.MethodByName("Get")
