@@ -178,6 +178,31 @@ func TestNodesAreToldApartBySSRC(t *testing.T) {
 	}
 }
 
+func TestReportOfAnEndedCallGoesToNoOther(t *testing.T) {
+	for name, peer := range map[string]func(address string) Peer{
+		"gateway":    gateway,
+		"behind NAT": func(address string) Peer { return behindNAT(at(address).Addr().String()) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPort(t)
+			stays := p.talks("stays", peer("192.0.2.1:4000"), "192.0.2.1:4000", 1)
+			if p.RTCP(at("192.0.2.1:7001"), 9) != stays {
+				t.Error("the only call of a host does not get its report with another SSRC")
+			}
+			p.Remove(p.talks("ends", peer("192.0.2.1:4002"), "192.0.2.1:4002", 2))
+			for _, calls := range []string{"alone", "beside a call from another host"} {
+				if p.RTCP(at("192.0.2.1:4003"), 2) != nil {
+					t.Errorf("%s, a call gets the report of one that has ended", calls)
+				}
+				if p.RTCP(at("192.0.2.1:7001"), 1) != stays || p.RTCP(at("192.0.2.1:4000"), 9) != stays {
+					t.Errorf("%s, a call does not get its own reports", calls)
+				}
+				p.add("other", gateway("192.0.2.2:4000"))
+			}
+		})
+	}
+}
+
 func TestNothingIsLeft(t *testing.T) {
 	p := newPort(t)
 	c := p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)

@@ -62,6 +62,11 @@ func (p *Peer) at(host netip.Addr) bool {
 	return host == p.Host || host == p.Heard || host == p.Signalled.Addr()
 }
 
+// reportsFrom reports whether an address is known as a source of the peer's RTCP, which may share the port of its RTP.
+func (p *Peer) reportsFrom(a netip.AddrPort) bool {
+	return a == p.RTCP || a == p.Source || a == p.Signalled
+}
+
 // distinct returns the non-zero values without duplicates.
 func distinct[T comparable](values ...T) (list []T) {
 	var zero T

@@ -24,6 +24,8 @@ type Call[T any] struct {
 	ssrc     uint32
 	sequence uint16
 
+	outlived bool // another call from its host has left the port, and may still send reports
+
 	Value T // for the owner's use
 
 	peer     Peer
@@ -75,7 +77,7 @@ func (t *Table[T]) Only() *Call[T] {
 
 // Add adds a call, before its peer learns the port. So no earlier stream belongs to it.
 func (t *Table[T]) Add(c *Call[T], p Peer) {
-	c.joined = t.now
+	c.joined, c.outlived = t.now, false
 	t.calls = append(t.calls, c)
 	t.Update(c, p)
 }
@@ -125,6 +127,11 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 func (t *Table[T]) Remove(c *Call[T]) {
 	if c.peer.Unlatched() {
 		t.unknownStreams.orphan(&c.peer, c.joined)
+	}
+	for _, host := range c.peer.hosts() {
+		for _, neighbour := range t.hosts[host] {
+			neighbour.outlived = true
+		}
 	}
 	t.Update(c, Peer{})
 	t.ExpectFax(c, false)
@@ -206,8 +213,9 @@ func (t *Table[T]) adopt(c *Call[T], ssrc uint32) {
 }
 
 // RTCP returns the call that a report belongs to, or nil. Behind a NAT it may come from any port, and is matched by its sender's SSRC.
+// A report is a sign of life, up to which a vanished caller is charged. So the last report of an ended call must not reach its neighbour.
 func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
-	if c := t.Only(); c != nil {
+	if c := t.Only(); c != nil && !c.outlived {
 		return c
 	}
 	if c, _ := one(t.ssrcs[sender], func(c *Call[T]) bool { return c.peer.at(from.Addr()) }); c != nil {
@@ -217,7 +225,7 @@ func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
 	if c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.SSRC == sender && sender != 0 }); c != nil {
 		return c
 	}
-	c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.RTCP == from || c.peer.Source == from || len(neighbours) == 1 })
+	c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.reportsFrom(from) || len(neighbours) == 1 && !c.outlived })
 	return c
 }
 
