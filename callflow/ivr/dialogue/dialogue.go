@@ -13,7 +13,7 @@ type Config struct {
 	FirstDigit    time.Duration // silence after the prompt that counts as a try
 	BetweenDigits time.Duration // pause that ends the entry, as # does
 	Overall       time.Duration // after which a caller without a code is released
-	MaxLength     int           // digits after which the entry ends by itself
+	MaxLength     int           // digits of the longest code
 	NameTime      time.Duration // longest recorded name
 	Welcome       []prompt.ID   // the access number's greeting; nil: prompt.Welcome
 }
@@ -148,10 +148,8 @@ func (d *Dialogue) enter(now time.Time, digit byte) []Effect {
 		return d.lookup()
 	}
 	d.state = entering
-	d.code = append(d.code, digit)
-	if len(d.code) >= d.config.MaxLength {
-		return d.lookup()
-	}
+	// The longest code also waits for its #, which would otherwise begin a command in the room. One more digit makes any entry wrong.
+	d.code = append(d.code[:min(len(d.code), d.config.MaxLength)], digit)
 	d.waitUntil(now.Add(d.config.BetweenDigits))
 	return nil
 }

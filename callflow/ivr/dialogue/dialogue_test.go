@@ -123,7 +123,7 @@ func TestAlwaysEnds(t *testing.T) {
 					ends++
 				case Lookup:
 					lookups++
-					if n := len(e.Code); n < 1 || n > c.MaxLength {
+					if n := len(e.Code); n < 1 || n > c.MaxLength+1 {
 						t.Fatalf("looks up %d digits", n)
 					}
 				}
