@@ -5,6 +5,9 @@ import { relayLoopback } from './loopback.js';
 /** JsSIP is loaded by a script element, and its bundle has no type declarations. */
 export const JsSIP = /** @type {any} */ (globalThis).JsSIP;
 
+/** For how many ms a failed offer is repeated. A takeover tries for 40 s. */
+const offerTimeout = 45000;
+
 export const viaTransport = location.protocol === 'https:' ? 'WSS' : 'WS';
 
 /**
@@ -26,9 +29,9 @@ export function createAgent(transport, settings) {
       return true;
     },
   };
-  // JsSIP reads only the first challenge, and knows only MD5.
-  transport.addEventListener('message', event =>
-    socket.ondata(/** @type {MessageEvent} */ (event).data.replace(/\r\nWWW-Authenticate:.*algorithm=SHA.*/, '')));
+  transport.addEventListener('message', event => socket.ondata(/** @type {MessageEvent} */ (event).data
+    .replace(/\r\nWWW-Authenticate:.*algorithm=SHA.*/, '') // JsSIP reads only the first challenge, and knows only MD5
+    .replace(/^SIP\/2\.0 491/, 'SIP/2.0 500'))); // it would repeat the request with its old CSeq; see repeatFailedOffers
   const agent = new JsSIP.UA({ sockets: [socket], register: false, session_timers: false, ...settings });
   agent.start();
   return agent;
@@ -56,6 +59,40 @@ export function followAudio(session, on) {
     on.failed();
   }, { capture: true });
 }
+
+/**
+ * repeatFailedOffers keeps a call whose re-INVITE fails, which JsSIP would end at once. During a failover, a re-INVITE may cross the
+ * node's own, be lost, or reach a node that does not have the call yet.
+ * @param {any} session
+ */
+export function repeatFailedOffers(session) {
+  const sendRequest = session.sendRequest.bind(session), sendOffer = session._sendReinvite.bind(session);
+  session.sendRequest = (/** @type {string} */ method, /** @type {any} */ options) => {
+    if (method !== 'INVITE') return sendRequest(method, options);
+    const failed = options.eventHandlers.onErrorResponse;
+    Object.assign(options.eventHandlers, { onDialogError: failed, onRequestTimeout: failed, onTransportError: failed });
+    return sendRequest(method, options);
+  };
+  session._sendReinvite = (/** @type {any} */ options) => {
+    const deadline = performance.now() + offerTimeout;
+    const attempt = () => {
+      if (session.isEnded()) return;
+      if (session.isReadyToReOffer()) sendOffer({ ...options, eventHandlers: { ...options.eventHandlers, failed } });
+      else failed();
+    };
+    const failed = () => {
+      if (performance.now() < deadline) setTimeout(attempt, glareDelay(session));
+      else if (!session.isEnded()) options.eventHandlers.failed();
+    };
+    attempt();
+  };
+}
+
+/**
+ * glareDelay returns the pause of RFC 3261 section 14.1 in ms, which lets the called side go first.
+ * @param {any} session
+ */
+const glareDelay = session => session.direction === 'outgoing' ? 2100 + 1900 * Math.random() : 2000 * Math.random();
 
 /**
  * @param {any} session

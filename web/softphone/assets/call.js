@@ -2,7 +2,7 @@ import { uriOf } from './address.js';
 import { devices, microphoneProblem, openMicrophone } from './headset.js';
 import { fromNode, t } from './i18n.js';
 import { translateMark } from './language.js';
-import { JsSIP, causeOf, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
+import { JsSIP, causeOf, followAudio, repeatFailedOffers, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
 import { playChime, silence } from './sound.js';
 import { iceServers } from './turn.js';
 
@@ -263,6 +263,7 @@ export class Call extends EventTarget {
   #follow(session) {
     this.#session = session;
     this.#connection.settle();
+    repeatFailedOffers(session);
     session.on('reinvite', () => this.#found());
     for (const type of ['reinvite', 'update']) session.on(type, (/** @type {any} */ e) => this.#identify(e.request));
     session.on('newInfo', (/** @type {any} */ { originator, info }) => {
