@@ -199,6 +199,12 @@ func TestReportOfAnEndedCallGoesToNoOther(t *testing.T) {
 				}
 				p.add("other", gateway("192.0.2.2:4000"))
 			}
+			for range lingering {
+				p.Age()
+			}
+			if p.RTCP(at("192.0.2.1:7001"), 9) != stays {
+				t.Error("long after another call has ended, the only call of a host does not get its report with another SSRC")
+			}
 		})
 	}
 }

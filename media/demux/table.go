@@ -24,7 +24,7 @@ type Call[T any] struct {
 	ssrc     uint32
 	sequence uint16
 
-	outlived bool // another call from its host has left the port, and may still send reports
+	outlived uint8 // periods of Age for which a call from its host that has left the port may still send reports
 
 	Value T // for the owner's use
 
@@ -77,7 +77,7 @@ func (t *Table[T]) Only() *Call[T] {
 
 // Add adds a call, before its peer learns the port. So no earlier stream belongs to it.
 func (t *Table[T]) Add(c *Call[T], p Peer) {
-	c.joined, c.outlived = t.now, false
+	c.joined, c.outlived = t.now, 0
 	t.calls = append(t.calls, c)
 	t.Update(c, p)
 }
@@ -123,6 +123,9 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 	}
 }
 
+// lingering is for how many periods of Age the peer of an ended call may send reports. They are well within the media timeout.
+const lingering = 3
+
 // Remove removes a call. Further packets from its peer match no call.
 func (t *Table[T]) Remove(c *Call[T]) {
 	if c.peer.Unlatched() {
@@ -130,7 +133,7 @@ func (t *Table[T]) Remove(c *Call[T]) {
 	}
 	for _, host := range c.peer.hosts() {
 		for _, neighbour := range t.hosts[host] {
-			neighbour.outlived = true
+			neighbour.outlived = lingering
 		}
 	}
 	t.Update(c, Peer{})
@@ -215,7 +218,7 @@ func (t *Table[T]) adopt(c *Call[T], ssrc uint32) {
 // RTCP returns the call that a report belongs to, or nil. Behind a NAT it may come from any port, and is matched by its sender's SSRC.
 // A report is a sign of life, up to which a vanished caller is charged. So the last report of an ended call must not reach its neighbour.
 func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
-	if c := t.Only(); c != nil && !c.outlived {
+	if c := t.Only(); c != nil && c.outlived == 0 {
 		return c
 	}
 	if c, _ := one(t.ssrcs[sender], func(c *Call[T]) bool { return c.peer.at(from.Addr()) }); c != nil {
@@ -225,7 +228,7 @@ func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
 	if c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.SSRC == sender && sender != 0 }); c != nil {
 		return c
 	}
-	c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.reportsFrom(from) || len(neighbours) == 1 && !c.outlived })
+	c, _ := one(neighbours, func(c *Call[T]) bool { return c.peer.reportsFrom(from) || len(neighbours) == 1 && c.outlived == 0 })
 	return c
 }
 

@@ -86,9 +86,14 @@ func (t *Table[T]) changesTo(c *Call[T], p Packet) bool {
 	return c.heard == 0 || s.inARow >= proof
 }
 
-// Age forgets the unknown streams that have been idle since the last Age. Call it every few seconds.
+// Age forgets the unknown streams that have been idle since the last Age, and the calls that left long ago. Call it every few seconds.
 func (t *Table[T]) Age() {
 	t.unknownStreams.older, t.unknownStreams.recent = t.unknownStreams.recent, nil
+	for _, c := range t.calls {
+		if c.outlived > 0 {
+			c.outlived--
+		}
+	}
 }
 
 // follows reports whether next follows last within the maximum gap of RFC 3550 appendix A.1.
