@@ -24,9 +24,15 @@ func (e *Endpoint) rejoin(t *serverTx) bool {
 	t.state.mu.Unlock()
 	d := e.dialogs.find(t.callID, tag)
 	if d == nil || d.worker.enqueue(event{call: func() { d.uas.answerAgain(t) }}) != nil {
-		t.reject(482, tag) // the call has ended, or is being answered just now
+		t.rejectCopy(tag) // the call has ended, or is being answered just now
 	}
 	return true
+}
+
+// rejectCopy refuses a copy that the call does not need. That is no rejection of the call, so a further copy is no new call either.
+func (t *serverTx) rejectCopy(tag string) {
+	t.endpoint.servers.restoreEarlier(t)
+	t.reject(482, tag)
 }
 
 // moveTo sends further responses on another transaction. It returns false if the final one has been sent.
@@ -52,7 +58,7 @@ func (uas *dialogServer) answerAgain(t *serverTx) {
 	d := uas.dialog
 	u := uas.unacked
 	if u == nil || !u.initial {
-		t.reject(482, d.ID())
+		t.rejectCopy(d.ID())
 		return
 	}
 	u.response, u.flow = u.anew(t.request), t.flow

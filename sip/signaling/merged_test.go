@@ -60,8 +60,11 @@ func TestInviteByAnotherPath(t *testing.T) {
 		// Now the caller has the call: what is still on its way asks for nothing.
 		tag := p.remote
 		p.remote = ""
-		p.send(p.request("INVITE", "z9hG4bKthird", 1, testOffer))
-		p.expect("INVITE", 482)
+		for _, branch := range []string{"z9hG4bKthird", "z9hG4bKfourth", "z9hG4bKfifth"} {
+			p.send(p.request("INVITE", branch, 1, testOffer))
+			for !strings.Contains(p.expect("INVITE", 482).get("via"), branch) {
+			}
+		}
 		p.remote = tag
 		if n := e.Stats().Dialogs; n != 1 {
 			t.Errorf("there are %d dialogs", n)

@@ -40,6 +40,7 @@ type serverTx struct {
 type transaction struct {
 	forget   func()      // removes it from its table
 	accepted atomic.Bool // it outlives its state machine
+	removed  bool        // from its table, whose lock guards this
 
 	mu      sync.Mutex
 	machine *sip.ServerTx // nil once an INVITE has had its 2xx; see accept
@@ -197,6 +198,15 @@ func (s *serverTable) find(key string) *transaction {
 	return s.byKey[key]
 }
 
+// restoreEarlier makes the transaction before t the one that further copies of the INVITE find, if it still exists.
+func (s *serverTable) restoreEarlier(t *serverTx) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if same := copyKey(t.request); s.invites[same] == t.state && !t.earlier.removed {
+		s.invites[same] = t.earlier
+	}
+}
+
 // serverKey matches retransmissions of a request and, with the method INVITE, its ACK or CANCEL.
 func serverKey(r *request, method string) string {
 	parts := append(make([]string, 0, 6), method)
@@ -241,6 +251,7 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	t.forget = func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		t.removed = true
 		if s.byKey[key] == t {
 			delete(s.byKey, key)
 		}
