@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/caller"
 )
 
 // refuseNextOffer answers the page's next INVITE with a status, in place of the node.
@@ -22,20 +23,22 @@ const refuseNextOffer = `{
 	};
 }; 0`
 
+// loseNextOffer closes the page's WebSocket at the next message with a method. That message is lost, or else all that the node answers.
+const loseNextOffer = `{
+	const send = WebSocket.prototype.send;
+	window.lost = false;
+	WebSocket.prototype.send = function (message) {
+		if (!message.startsWith('%s ')) return send.call(this, message);
+		WebSocket.prototype.send = send;
+		window.lost = true;
+		if (%t) send.call(this, message);
+		this.close();
+	};
+}; 0`
+
 // During a failover, a re-INVITE may cross the node's own (491), or reach a node that does not have the call yet (481).
 func TestSoftphoneRepeatsARefusedOffer(t *testing.T) {
-	testenv.Long(t)
-	ctx := within(t, 3*time.Minute)
-	n := startNode(t, ctx)
-	bob := registeredLine(t, ctx, n, "bob", demoPassword)
-	s := openSoftphone(t, ctx, n.API()+"/phone/")
-	s.signIn("alice", demoPassword)
-	s.Shows("Ready for calls.")
-	s.dial("bob")
-	c := s.rings(bob)
-	must(t, c.Answer(ctx))
-	s.talksWith(c)
-
+	s, c := callFromSoftphone(t)
 	for _, status := range []int{491, 481} {
 		s.Evaluate(fmt.Sprintf(refuseNextOffer, status))
 		s.Click("main", "Hold")
@@ -47,4 +50,35 @@ func TestSoftphoneRepeatsARefusedOffer(t *testing.T) {
 		s.talksWith(c)
 	}
 	s.hangsUpOn(c)
+}
+
+// A re-INVITE, its answer or its ACK is lost with the WebSocket. The call must accept further offers without waiting for a timeout.
+func TestSoftphoneLosesItsSocketInAnOffer(t *testing.T) {
+	s, c := callFromSoftphone(t)
+	for _, loss := range []struct {
+		method    string
+		delivered bool
+	}{{"INVITE", false}, {"INVITE", true}, {"ACK", false}} {
+		t.Logf("%+v", loss)
+		s.Evaluate(fmt.Sprintf(loseNextOffer, loss.method, loss.delivered))
+		s.Click("main", "Hold")
+		s.Holds("lost")
+		s.HearsNone(deskTone)
+		s.Click("main", "Resume")
+		s.talksWith(c)
+	}
+	s.hangsUpOn(c)
+}
+
+func callFromSoftphone(t *testing.T) (softphone, *caller.Call) {
+	t.Helper()
+	testenv.Long(t)
+	ctx := within(t, 3*time.Minute)
+	n := startNode(t, ctx)
+	bob := registeredLine(t, ctx, n, "bob", demoPassword)
+	s := openSoftphone(t, ctx, n.API()+"/phone/")
+	s.signIn("alice", demoPassword)
+	s.Shows("Ready for calls.")
+	s.dial("bob")
+	return s, s.isAnsweredBy(bob)
 }

@@ -31,6 +31,12 @@ type unacked struct {
 	deadline time.Time
 }
 
+// isImpliedBy reports whether a later request counts as the ACK. A browser that has replaced its WebSocket does not get the 2xx again, so it
+// would never send one. An ACK that must have the SDP answer cannot be implied.
+func (u *unacked) isImpliedBy(r *request) bool {
+	return !u.offered && isWebSocket(u.flow.network()) && r.flow != u.flow
+}
+
 // awaitACK begins to send a 2xx again.
 func (uas *dialogServer) awaitACK(r *request, res *sip.Response, offered, initial bool) {
 	c := uas.dialog.endpoint.config
@@ -118,6 +124,9 @@ func (uas *dialogServer) dispatch(ev event) {
 			return
 		}
 		uas.deferred = append(uas.deferred, ev)
+		if u.isImpliedBy(ev.request) {
+			uas.acked(&request{cseq: u.cseq})
+		}
 		return
 	}
 	switch ev.tx.method {

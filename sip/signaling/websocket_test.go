@@ -33,6 +33,40 @@ func TestForwardedWebSockets(t *testing.T) {
 	}
 }
 
+// A 2xx or its ACK is lost with the WebSocket. The page's next request does not wait for that ACK.
+func TestWebSocketIsReplacedBeforeTheACK(t *testing.T) {
+	for _, lost := range []string{"INVITE", "re-INVITE"} {
+		t.Run(lost, func(t *testing.T) {
+			h := newAnswering()
+			web := httptest.NewServer(serve(t, Config{}, h))
+			defer web.Close()
+			connect := func() wsWire {
+				conn, _, _, err := ws.Dialer{Protocols: []string{"sip"}}.Dial(t.Context(), "ws"+strings.TrimPrefix(web.URL, "http"))
+				if err != nil {
+					t.Fatal(err)
+				}
+				t.Cleanup(func() { conn.Close() })
+				return wsWire{conn}
+			}
+			p := &peer{t: t, wire: connect(), callID: "replaced", tag: "page"}
+			if lost == "re-INVITE" {
+				p.call()
+			}
+			p.ask("INVITE", testOffer)
+			p.remote = tagOf(p.expect("INVITE", 200).get("to"))
+
+			p.wire = connect()
+			p.ask("OPTIONS", "")
+			p.expect("OPTIONS", 200)
+			wait(t, h.dialogs, "the dialog")
+			p.ask("INVITE", testOffer)
+			p.expect("INVITE", 200)
+			p.ack("")
+			p.bye()
+		})
+	}
+}
+
 // noting passes each INVITE on to a channel too.
 type noting struct {
 	*answering

@@ -89,6 +89,17 @@ export function repeatFailedOffers(session) {
 }
 
 /**
+ * abandonOffer fails a re-INVITE that was sent by a former WebSocket. JsSIP would wait for its answer, and refuse the node's offers.
+ * @param {any} session
+ */
+export function abandonOffer(session) {
+  if (!session._dialog?.uac_pending_reply) return;
+  for (const transaction of Object.values(session._ua._transactions.ict)) {
+    if (transaction.request.call_id === session._dialog.id.call_id) transaction.onTransportError();
+  }
+}
+
+/**
  * glareDelay returns the pause of RFC 3261 section 14.1 in ms, which lets the called side go first.
  * @param {any} session
  */

@@ -2,7 +2,7 @@ import { uriOf } from './address.js';
 import { devices, microphoneProblem, openMicrophone } from './headset.js';
 import { fromNode, t } from './i18n.js';
 import { translateMark } from './language.js';
-import { JsSIP, causeOf, followAudio, repeatFailedOffers, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
+import { JsSIP, abandonOffer, causeOf, followAudio, repeatFailedOffers, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
 import { playChime, silence } from './sound.js';
 import { iceServers } from './turn.js';
 
@@ -320,7 +320,7 @@ export class Call extends EventTarget {
       if (this.state !== 'active' || this.interrupted) return;
       this.#update({ interrupted: true });
       this.#awaitMedia(recoveryTimeout, 'ending.lost');
-      if (this.#connection.isOpen) this.#reconnected();
+      if (this.#connection.isOpen) this.#search(performance.now() + recoveryTimeout);
     };
     followAudio(this.#session, { audio: audio => this.#update({ audio }), connected, interrupted, failed: interrupted });
   }
@@ -338,7 +338,10 @@ export class Call extends EventTarget {
     }, timeout);
   }
 
-  #reconnected = () => this.#search(performance.now() + recoveryTimeout);
+  #reconnected = () => {
+    if (this.state === 'active') abandonOffer(this.#session);
+    this.#search(performance.now() + recoveryTimeout);
+  };
 
   /**
    * #search moves the dialog to the new WebSocket, as any request does. A node without the call refuses it, and tells the node that
