@@ -17,6 +17,7 @@ browsers    ^e2e$                     ^Test(ChatFiles|Domain|Film|MeetingBy|Soft
 meetings    ^e2e(/sites)?$            ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
 breakout    ^e2e(/sites)?$            ^Test(Breakout|Interpreter)
 timing      ^e2e$                     MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
+timing      ^testenv/load$            ^TestCallerIsSmall
 calls-1     ^e2e$                     ^Test[ABD]
 calls-2     ^e2e$                     ^TestC
 calls-3     ^e2e$                     ^Test[E-J]

@@ -13,7 +13,7 @@ import (
 )
 
 // Limits of a caller's live memory at the node, by Go's accounting, soon after joining, while its INVITE transactions still exist. Bursty
-// packets need some more for jitter buffers.
+// packets need some more for jitter buffers, so the long run has this test in the part that needs an idle machine.
 const (
 	heapLimit  = 24_000 // octets
 	stackLimit = 4_000  // fewer than one goroutine
