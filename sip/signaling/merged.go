@@ -7,32 +7,30 @@ package signaling
 
 // rejoin serves an INVITE that has already arrived by another path. It returns false for a new call.
 func (e *Endpoint) rejoin(t *serverTx) bool {
-	if t.earlier == nil {
-		return false
-	}
-	t.earlier.mu.Lock()
-	in, final, tag := t.earlier.invite, t.earlier.final, t.earlier.tag
-	t.earlier.mu.Unlock()
-	switch {
-	case final >= 300:
-		return false
-	case in != nil && in.moveTo(t):
+	for holder := t.earlier; holder != nil; holder = e.servers.replace(holder, t) {
+		holder.mu.Lock()
+		in, final, tag := holder.invite, holder.final, holder.tag
+		holder.mu.Unlock()
+		if final >= 300 {
+			continue // a new call, unless another copy has replaced the holder meanwhile
+		}
+		if in == nil || !in.moveTo(t) {
+			e.serveLateCopy(t, tag)
+		}
 		return true
 	}
+	return false
+}
+
+// serveLateCopy serves a copy of an INVITE that has been answered.
+func (e *Endpoint) serveLateCopy(t *serverTx, tag string) {
 	t.state.mu.Lock()
 	t.state.tag = tag
 	t.state.mu.Unlock()
 	d := e.dialogs.find(t.callID, tag)
 	if d == nil || d.worker.enqueue(event{call: func() { d.uas.answerAgain(t) }}) != nil {
-		t.rejectCopy(tag) // the call has ended, or is being answered just now
+		t.reject(482, tag) // the call has ended, or is being answered just now
 	}
-	return true
-}
-
-// rejectCopy refuses a copy that the call does not need. That is no rejection of the call, so a further copy is no new call either.
-func (t *serverTx) rejectCopy(tag string) {
-	t.endpoint.servers.restoreEarlier(t)
-	t.reject(482, tag)
 }
 
 // moveTo sends further responses on another transaction. It returns false if the final one has been sent.
@@ -45,6 +43,7 @@ func (in *Invite) moveTo(t *serverTx) bool {
 	t.state.mu.Lock()
 	t.state.invite, t.state.tag = in, in.localTag
 	t.state.mu.Unlock()
+	t.endpoint.servers.replace(in.responseTx.state, t) // first, so that no further copy takes the 482 for a rejection of the call
 	in.responseTx.reject(482, in.localTag)
 	in.responseTx = t
 	if in.early != nil {
@@ -58,7 +57,7 @@ func (uas *dialogServer) answerAgain(t *serverTx) {
 	d := uas.dialog
 	u := uas.unacked
 	if u == nil || !u.initial {
-		t.rejectCopy(d.ID())
+		t.reject(482, d.ID())
 		return
 	}
 	u.response, u.flow = u.anew(t.request), t.flow

@@ -58,11 +58,21 @@ func TestInviteByAnotherPath(t *testing.T) {
 			t.Errorf("the route set is %v", got)
 		}
 		// Now the caller has the call: what is still on its way asks for nothing.
-		tag := p.remote
+		tag, answered := p.remote, map[string]bool{first.get("via"): true}
 		p.remote = ""
-		for _, branch := range []string{"z9hG4bKthird", "z9hG4bKfourth", "z9hG4bKfifth"} {
-			p.send(p.request("INVITE", branch, 1, testOffer))
-			for !strings.Contains(p.expect("INVITE", 482).get("via"), branch) {
+		for _, burst := range []int{1, 1, 2, 8, 8, 8} {
+			for range burst {
+				p.send(p.request("INVITE", "", 1, testOffer))
+			}
+			for pending := burst; pending > 0; {
+				m := p.next()
+				via := m.get("via")
+				if m.status < 200 || answered[via] || strings.Contains(via, "second") {
+					continue
+				}
+				if answered[via], pending = true, pending-1; m.status != 482 {
+					t.Fatalf("one of %d copies got %d", burst, m.status)
+				}
 			}
 		}
 		p.remote = tag

@@ -40,7 +40,6 @@ type serverTx struct {
 type transaction struct {
 	forget   func()      // removes it from its table
 	accepted atomic.Bool // it outlives its state machine
-	removed  bool        // from its table, whose lock guards this
 
 	mu      sync.Mutex
 	machine *sip.ServerTx // nil once an INVITE has had its 2xx; see accept
@@ -164,7 +163,7 @@ type serverTable struct {
 
 	mu      sync.Mutex
 	byKey   map[string]*transaction
-	invites map[string]*transaction // out-of-dialog INVITEs: the newest for each copyKey
+	invites map[string]*transaction // out-of-dialog INVITEs: for each copyKey, the one that holds the call
 	origins map[origin]*sip.Request
 }
 
@@ -198,13 +197,18 @@ func (s *serverTable) find(key string) *transaction {
 	return s.byKey[key]
 }
 
-// restoreEarlier makes the transaction before t the one that further copies of the INVITE find, if it still exists.
-func (s *serverTable) restoreEarlier(t *serverTx) {
+// replace makes t the holder of its INVITE's call in place of former, and returns nil. If there is another holder by now, it returns that.
+func (s *serverTable) replace(former *transaction, t *serverTx) *transaction {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if same := copyKey(t.request); s.invites[same] == t.state && !t.earlier.removed {
-		s.invites[same] = t.earlier
+	same := copyKey(t.request)
+	if holder := s.invites[same]; holder != nil && holder != former {
+		return holder
 	}
+	if s.byKey[serverKey(t.request, "INVITE")] == t.state { // or it has ended already, and nothing would remove it
+		s.invites[same] = t.state
+	}
+	return nil
 }
 
 // serverKey matches retransmissions of a request and, with the method INVITE, its ACK or CANCEL.
@@ -251,7 +255,6 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	t.forget = func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		t.removed = true
 		if s.byKey[key] == t {
 			delete(s.byKey, key)
 		}
@@ -267,8 +270,9 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s.byKey[key], tx.state = t, t
 	if r.method == "INVITE" && !r.inDialog() {
 		same = copyKey(r)
-		tx.earlier = s.invites[same]
-		s.invites[same] = t
+		if tx.earlier = s.invites[same]; tx.earlier == nil {
+			s.invites[same] = t
+		}
 	}
 	return tx, nil
 }
