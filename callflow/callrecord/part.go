@@ -135,7 +135,7 @@ func (p *part) request() roster.RecordRequest {
 		return barred
 	case err != nil:
 		p.state.RecordPressed = false
-		return roster.RecordRequest{}
+		return p.withdrawnRequest()
 	case p.isHairpin():
 		return p.requestBeyond()
 	}
@@ -147,6 +147,16 @@ func (p *part) request() roster.RecordRequest {
 		r.Pressed = p.state.RecordPresses
 	}
 	return r
+}
+
+// withdrawnRequest has no reason to record, but still describes the party. The legs learn of a withdrawn permission at different times,
+// and a party that seemed to change would make the other one's request start a second recording.
+func (p *part) withdrawnRequest() roster.RecordRequest {
+	if !p.isHairpin() || p.reported == (roster.RecordRequest{}) {
+		return roster.RecordRequest{User: p.userKey}
+	}
+	r := p.requestBeyond()
+	return roster.RecordRequest{User: r.User, Barred: r.Barred, Delegated: r.Delegated}
 }
 
 // username returns the user who talks on this leg, at a phone or a mobile.
