@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -308,75 +307,6 @@ func failureOf(res *message, err error) error {
 		return statusError(res)
 	}
 	return err
-}
-
-// dialogTable finds dialogs by our tag, which is random and unique.
-type dialogTable struct {
-	mu    sync.Mutex
-	byTag map[string]*Dialog
-}
-
-func (t *dialogTable) add(d *Dialog) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.byTag[d.state.LocalTag] = d
-}
-
-// addNew is add, unless a dialog with this tag is there.
-func (t *dialogTable) addNew(d *Dialog) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.byTag[d.state.LocalTag] != nil {
-		return false
-	}
-	t.byTag[d.state.LocalTag] = d
-	return true
-}
-
-func (t *dialogTable) remove(d *Dialog) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	delete(t.byTag, d.state.LocalTag)
-}
-
-func (t *dialogTable) find(callID, localTag string) *Dialog {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if d := t.byTag[localTag]; d != nil && d.state.CallID == callID {
-		return d
-	}
-	return nil
-}
-
-// tagged finds a call by our tag alone, or returns nil.
-func (t *dialogTable) tagged(localTag string) *Dialog {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if d := t.byTag[localTag]; d != nil && !d.apart {
-		return d
-	}
-	return nil
-}
-
-// uses reports whether any dialog has its peer at a flow.
-func (t *dialogTable) uses(f flow) bool {
-	return slices.ContainsFunc(t.list(), func(d *Dialog) bool {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		return d.flow == f
-	})
-}
-
-func (t *dialogTable) size() int {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.byTag)
-}
-
-func (t *dialogTable) list() []*Dialog {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return slices.Collect(maps.Values(t.byTag))
 }
 
 var (

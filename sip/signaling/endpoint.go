@@ -76,7 +76,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 		stats:   newCounters(),
 		limiter: newLimiter(c.Limits),
 		servers: newServerTable(c.Limits.MaxTransactions),
-		dialogs: &dialogTable{byTag: map[string]*Dialog{}},
+		dialogs: newDialogTable(),
 	}
 	e.registers.endpoint, e.Strays.endpoint = e, e
 	e.failover = &failover{config: &e.config, failedAt: map[sipdns.Server]time.Time{}}

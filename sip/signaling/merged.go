@@ -19,7 +19,18 @@ func (e *Endpoint) rejoin(t *serverTx) bool {
 		}
 		return true
 	}
+	if d := e.dialogs.ofCaller(t.request); d != nil && d.isCopy(t.request) { // a call outlasts the transaction of its INVITE
+		t.reject(482, d.ID())
+		return true
+	}
 	return false
+}
+
+// isCopy reports whether an INVITE from the dialog's caller repeats the one that the dialog has answered. A higher CSeq is a new call.
+func (d *Dialog) isCopy(r *request) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.early == nil && r.cseq <= d.state.RemoteCSeq // an early dialog may have been rejected just now
 }
 
 // serveLateCopy serves a copy of an INVITE that has been answered.

@@ -81,6 +81,29 @@ func TestInviteByAnotherPath(t *testing.T) {
 		}
 		p.bye()
 	})
+	t.Run("after the transaction", func(t *testing.T) {
+		h := newAnswering()
+		e := serve(t, Config{}, h)
+		p := newPeer(t, address0(e, "udp"))
+		p.call()
+		wait(t, h.dialogs, "the dialog")
+		e.servers.terminateAll()
+		tag := p.remote
+		p.remote = ""
+		for _, branch := range []string{"z9hG4bKsecond", "z9hG4bKthird"} { // the third finds the rejection of the second
+			p.send(p.request("INVITE", branch, 1, testOffer))
+			p.expect("INVITE", 482)
+			p.send(p.request("ACK", branch, 1, ""))
+		}
+		p.remote = tag
+		p.bye()
+		wait(t, h.ended, "the end")
+		p.remote = ""
+		p.send(p.request("INVITE", "z9hG4bKfourth", 1, testOffer))
+		if again := tagOf(p.expect("INVITE", 200).get("to")); again == tag {
+			t.Error("the INVITE after the call's end began no new call")
+		}
+	})
 	t.Run("after a refusal", func(t *testing.T) {
 		h, calls := newAnswering(), 0
 		e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {
