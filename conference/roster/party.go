@@ -40,7 +40,7 @@ type Leg struct {
 	Events bool `json:"events,omitempty"`
 	// Video describes the video that the endpoint wants, for package phonevideo. It is empty in a voice call.
 	Video string `json:"video,omitempty"`
-	// Record is zero unless the customer may record calls.
+	// Record has no reason to record unless the customer may record calls.
 	Record RecordRequest `json:"record,omitzero"`
 }
 
