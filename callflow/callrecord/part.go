@@ -17,6 +17,10 @@ import (
 // settingsInterval is how soon a call follows a change of the settings, such as the withdrawal of the operator's permission.
 const settingsInterval = 3 * time.Second
 
+// readsAfterGrant is how many more times a leg reads the settings before it acts on a permission that was granted during its call. By
+// then the other legs have learned of it and named their users; a user who appeared later would start a second recording.
+const readsAfterGrant = 2
+
 // Service gives calls their part.
 type Service struct {
 	Directory directory.Directory
@@ -40,10 +44,11 @@ type part struct {
 	directory *directory.Directory
 	state     Saved
 
-	readAt   time.Time // of the next three fields
+	readAt   time.Time // of the next four fields
 	settings store.CallRecording
 	userKey  string
 	mode     store.RecordCalls
+	awaited  uint8 // reads of the settings; see readsAfterGrant
 
 	reported roster.RecordRequest // as the bridge knows it
 	end      end
@@ -139,9 +144,9 @@ func (p *part) request() roster.RecordRequest {
 	case p.isHairpin():
 		return p.requestBeyond()
 	}
-	r := roster.RecordRequest{
-		User: p.userKey, Always: p.mode == store.RecordCallsAlways, Queue: p.state.RecordQueue,
-		Silent: p.settings.Silent, Retention: p.settings.Retention,
+	r := roster.RecordRequest{User: p.userKey, Silent: p.settings.Silent, Retention: p.settings.Retention}
+	if p.awaited == 0 {
+		r.Always, r.Queue = p.mode == store.RecordCallsAlways, p.state.RecordQueue
 	}
 	if p.state.RecordPressed = p.state.RecordPressed && p.mayPress(); p.state.RecordPressed {
 		r.Pressed = p.state.RecordPresses
@@ -176,7 +181,13 @@ func (p *part) readSettings() {
 	ctx, cancel := p.call.Node.StoreContext(context.Background())
 	defer cancel()
 	customer := member.Of(p.call).Room().CustomerID
+	denied := !p.readAt.IsZero() && !p.settings.Allowed
 	p.readAt, p.settings = now, p.directory.Settings(directory.Local(ctx), customer).Recording
+	if denied {
+		p.awaited = readsAfterGrant
+	} else if p.awaited > 0 {
+		p.awaited--
+	}
 	if name := p.username(); name != "" && p.settings.Allowed {
 		if u, of := p.directory.CurrentUser(ctx, name); of == customer && (p.userKey == "" || p.userKey == u.Key()) {
 			p.userKey, p.mode = u.Key(), u.RecordCalls

@@ -118,7 +118,31 @@ func TestCallRecordingBesideOtherFeatures(t *testing.T) {
 			try(f, f.recordedUser(), bob)
 		}
 	}
+	cases["the permission is granted"] = grantRecordingInACall
 	run(t, cases)
+}
+
+// The legs learn of the permission at different times, here also across a hairpin.
+func grantRecordingInACall(w *world) {
+	f := w.firm().allowRecording()
+	ann, bob, cat := f.recordedUser(), f.user(), f.recordedUser()
+	f.forward(bob, f.numberOf(cat.name))
+	trial, _ := ann.calls(cat.name, cat)
+	f.recordedCall(ann)
+	f.command("office", "set", f.name, "--allow-recording=false")
+	f.recordings(nil, 1, 0) // the node's replica has the withdrawal
+	f.hangUp(trial)
+
+	anns, _ := ann.calls(bob.name, cat)
+	f.must(anns.AwaitTone(f.ctx, phoneTone, time.Second))
+	f.allowRecording()
+	f.recordedCall(ann)
+	f.recordedCall(cat)
+	f.must(anns.AwaitTone(f.ctx, phoneTone, 4*time.Second))
+	f.hangUp(anns)
+	for _, of := range []*party{nil, ann, cat} {
+		f.recordings(of, 2, 0)
+	}
 }
 
 // In recordingCases, ann is always recorded, and bob is not.
