@@ -43,12 +43,9 @@ func (f *firm) exchange() *exchange {
 	x := &exchange{p, "+49895" + unique()}
 	f.send("", "PUT /sip-users/"+x.name, `{"account":%q,"password":%q,"pbx":true}`, f.account, password)
 	f.command("numbers", "add", x.block+" 00-99", "--forward", "sip:"+x.name+"@conclave", "--account", f.account)
-	x.reloadNumbers()
+	f.outsider() // its new route clears the cache in which the node looks for the main number
 	return x
 }
-
-// reloadNumbers makes the node read the access numbers from its replica. It caches them for 2 s, and finds the main number there.
-func (x *exchange) reloadNumbers() { x.command("routes", "show", foreignNumber) }
 
 // pbx returns one that is known by its address.
 func (f *firm) pbx() *exchange {
@@ -66,14 +63,13 @@ func (x *exchange) edit(flags ...string) {
 	x.command(append([]string{"users", "edit", x.name}, flags...)...)
 }
 
-// awaitKnown waits until the node's replica has the address, and so the numbers too.
+// awaitKnown waits until the node's replica has the address.
 func (x *exchange) awaitKnown() {
 	x.await("the node knows the PBX", func() bool {
 		_, err := x.phone.Call(x.ctx, caller.Dial{To: x.sip, Number: "nobody"})
 		refused, is := errors.AsType[*caller.Refused](err)
 		return is && refused.Status == 404
 	})
-	x.reloadNumbers()
 }
 
 // as returns the PBX with a From and further headers.
