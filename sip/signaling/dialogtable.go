@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"hash/maphash"
 	"maps"
 	"slices"
 	"sync"
@@ -10,13 +11,19 @@ import (
 type dialogTable struct {
 	mu    sync.Mutex
 	byTag map[string]*Dialog
-	// byCaller has the calls whose INVITE arrived here. A restored call is left out: its caller may never have received the answer, and
-	// then needs a new call.
+	// byCaller has the incoming calls. A restored call is left out until it is confirmed: its caller may never have received the answer,
+	// and then needs a new call.
 	byCaller map[callerKey]*Dialog
 }
 
-// callerKey is the caller's half of a dialog's id.
-type callerKey struct{ callID, tag string }
+// callerKey is a hash of the caller's half of a dialog's id. The strings would make the index more than twice as large.
+type callerKey uint64
+
+var callerSeed = maphash.MakeSeed()
+
+func newCallerKey(callID, tag string) callerKey {
+	return callerKey(maphash.Comparable(callerSeed, [2]string{callID, tag}))
+}
 
 func newDialogTable() *dialogTable {
 	return &dialogTable{byTag: map[string]*Dialog{}, byCaller: map[callerKey]*Dialog{}}
@@ -25,9 +32,9 @@ func newDialogTable() *dialogTable {
 // callerKey returns false unless the dialog is an incoming call.
 func (d *Dialog) callerKey() (callerKey, bool) {
 	if d.state.Initiator || d.apart {
-		return callerKey{}, false
+		return 0, false
 	}
-	return callerKey{d.state.CallID, d.state.RemoteTag}, true
+	return newCallerKey(d.state.CallID, d.state.RemoteTag), true
 }
 
 func (t *dialogTable) add(d *Dialog) {
@@ -63,7 +70,10 @@ func (t *dialogTable) remove(d *Dialog) {
 func (t *dialogTable) ofCaller(r *request) *Dialog {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.byCaller[callerKey{r.callID, r.from.param("tag")}]
+	if d := t.byCaller[newCallerKey(r.callID, r.from.param("tag"))]; d != nil && d.state.CallID == r.callID {
+		return d
+	}
+	return nil
 }
 
 func (t *dialogTable) find(callID, localTag string) *Dialog {

@@ -104,6 +104,33 @@ func TestInviteByAnotherPath(t *testing.T) {
 			t.Error("the INVITE after the call's end began no new call")
 		}
 	})
+	t.Run("after a failover", func(t *testing.T) {
+		for confirmed, want := range map[bool]int{true: 482, false: 200} { // without the answer, the caller needs a new call
+			h := newAnswering()
+			e := serve(t, Config{}, h)
+			p := newPeer(t, address0(e, "udp"))
+			p.call()
+			d := wait(t, h.dialogs, "the dialog")
+			d.Abandon()
+			e.servers.terminateAll()
+			restored, err := e.Restore(t.Context(), d.State(), Tentative{newRecorder()})
+			if err == nil && confirmed {
+				err = restored.Confirm()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			p.remote = ""
+			p.send(p.request("INVITE", "z9hG4bKsecond", 1, testOffer))
+			res := p.expect("INVITE", want)
+			restored.Abandon()
+			if !confirmed {
+				p.remote = tagOf(res.get("to"))
+				p.ack("")
+				p.bye()
+			}
+		}
+	})
 	t.Run("after a refusal", func(t *testing.T) {
 		h, calls := newAnswering(), 0
 		e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {

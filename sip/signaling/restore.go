@@ -163,7 +163,8 @@ func (s DialogState) NextHop() (_ NextHop, found bool) {
 // call may still be at its old node.
 type Tentative struct{ DialogHandler }
 
-// Confirm ends the effect of Tentative. It returns an *EndedError if the dialog has ended.
+// Confirm ends the effect of Tentative, once the peer has answered in the dialog. A late copy of its INVITE then begins no new call.
+// Confirm returns an *EndedError if the dialog has ended.
 func (d *Dialog) Confirm() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -171,6 +172,7 @@ func (d *Dialog) Confirm() error {
 		return &EndedError{d.end.Get()}
 	}
 	d.tentative = false
+	d.endpoint.dialogs.add(d)
 	return nil
 }
 
