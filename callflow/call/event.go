@@ -81,7 +81,9 @@ type (
 	// Calling is consumed by a part if another party rings for this caller. A handover would end that call.
 	Calling struct{}
 	// Vanishing comes before the call ends here without a BYE, because another node has it.
-	Vanishing struct{}
+	Vanishing struct {
+		HandedOver bool // this node has owned the call until now, so its view is current
+	}
 	// Abandoned reports that the SIP dialog of a vanished call has been dropped.
 	Abandoned struct{}
 )

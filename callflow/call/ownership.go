@@ -184,7 +184,7 @@ func (f *Failover) drop(d ownership.Drop) {
 	}
 	c.Log().Info("call failed over to another node", "why", d.Why)
 	f.Superseded.Set()
-	c.Emit(Vanishing{})
+	c.Emit(Vanishing{HandedOver: d.Kind == ownership.HandedOver})
 	f.forgetStays()
 	c.state = ended
 	if d := c.Leg.Dialog(); d != nil && d.Abandon() {

@@ -41,6 +41,21 @@ func (o *outage) verifyEnd() {
 	})
 }
 
+// forwardEnd is for a call that has been handed over. Its bridge may have ended while the offer held the call's turn. The call would then
+// rejoin at its new node, and wait for a party that has gone.
+func (o *outage) forwardEnd() {
+	m, s := o.member, o.member.service
+	select {
+	case r := <-m.released:
+		m.released = nil
+		if m.route.hasPeer() && (r.Cause == store.CauseHangup || r.Cause == store.CausePeerLost) {
+			party := lostParty{room: *m.room, id: m.route.participant, since: r.At.Add(-r.Outage)}
+			s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
+		}
+	default:
+	}
+}
+
 // lostParty is one whose call has ended in an outage.
 type lostParty struct {
 	room  conference.Spec

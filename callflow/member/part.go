@@ -231,6 +231,9 @@ func (m part) Handle(e call.Event) (consumed bool) {
 			m.seat.PassOn(conference.Parting{Outage: e.Silence})
 		}
 	case call.Vanishing:
+		if e.HandedOver {
+			m.outage.forwardEnd()
+		}
 		m.vanish()
 	case call.Panicked:
 		m.panicked()
