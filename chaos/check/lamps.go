@@ -87,7 +87,7 @@ func (d day) lampStates(l history.Lamp) []lampState {
 		if s.done < len(s.Steps) {
 			ending.from = s.Steps[s.done].From
 		} else if s.Loss != nil {
-			ending.from = s.Loss.At
+			ending.from = s.Loss.At.Add(-d.budgets.Lamp) // the NOTIFY may overtake the BYE or the CANCEL
 		}
 		if l.Kind == history.MessageLamp && s.MayHaveLeftMessage() {
 			change(ending, model.Open, s, len(s.Steps)-1)

@@ -357,3 +357,22 @@ func TestABriefStallLosesNoHangUp(t *testing.T) {
 		{"a long one", changes{stuck, withFault("freeze", 60, 80, "a-2")}, nil},
 	})
 }
+
+func TestALampMayShowALossBeforeThePhoneDoes(t *testing.T) {
+	darkAt := func(second float64) func(*testing.T) history.Run {
+		return func(t *testing.T) history.Run {
+			r := twoSites("nat")(t)
+			lostAt40(40)(&r, &r.Users.Episodes[0])
+			r.Users.Episodes[0].Certain = true
+			r.Users.Lamps = []history.Lamp{{Phone: "ann", Kind: history.BusyLamp, Of: "ann", Until: at(60), Shown: []history.Show{
+				{At: at(-5), Light: model.Dark}, {At: at(0.5), Light: model.Blinking}, {At: at(30.5), Light: model.Lit},
+				{At: at(second), Light: model.Dark}}}}
+			return r
+		}
+	}
+	for second, want := range map[float64]int{49.99: 0, 45: 1} { // the phone gets its BYE at 50
+		if got := newWorld(darkAt(second)(t), Budgets{}).newDay().lamps().Broken; len(got) != want {
+			t.Errorf("dark at %v: %+v", second, got)
+		}
+	}
+}
