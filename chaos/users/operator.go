@@ -59,7 +59,12 @@ func (p *Player) unblock(ctx context.Context, k *phone) error {
 }
 
 func (p *Player) rename(ctx context.Context, k *phone) error {
-	old, name := p.username(k.Name, k.renamed), p.username(k.Name, k.renamed+1)
+	return p.changeUsername(ctx, k, k.renamed, k.renamed+1)
+}
+
+// changeUsername takes the names by their numbers, as directory.username does.
+func (p *Player) changeUsername(ctx context.Context, k *phone, from, to int) error {
+	old, name := p.username(k.Name, from), p.username(k.Name, to)
 	return p.callAPI(ctx, k, admin.Patch(admin.Path("/sip-users/%s", old), admin.Fields{"username": name, "password": k.password}))
 }
 
@@ -91,10 +96,13 @@ func (e *episode) restore() {
 	e.seen.Restored = time.Now()
 }
 
-// finishRename follows a request that may have been carried out or not.
+// finishRename follows a request that may have been carried out or not. If it was, it is undone and repeated, because only an
+// acknowledged change is replayed after a promotion.
 func (p *Player) finishRename(ctx context.Context, k *phone) error {
 	if p.callAPI(ctx, k, admin.Get(admin.Path("/sip-users/%s", p.username(k.Name, k.renamed+1)))) == nil {
-		return nil
+		if err := p.changeUsername(ctx, k, k.renamed+1, k.renamed); err != nil {
+			return err
+		}
 	}
 	return p.rename(ctx, k)
 }
