@@ -65,7 +65,7 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 	rounds := 0
 	for end := time.Now().Add(length); time.Now().Before(end); rounds++ {
 		requests := []request{{"GET", "/console/", nil}, {"GET", "/api/v1/rooms", nil}, {"GET", "/api/v1/conferences", nil},
-			{"GET", invitation, nil}}
+			{"GET", invitation, nil}, {"GET", "/metrics", nil}}
 		if rounds%5 == 0 {
 			requests = append(requests, request{"POST", "/api/v1/prompts?name=goodbye", greeting},
 				request{"POST", invitation, fmt.Appendf(nil, `{"to":["guest%d@acme.example"]}`, rounds)})
@@ -90,11 +90,6 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 		}
 	}
 	t.Log(longPauses(calls))
-	for _, name := range []string{"conclave_media_ticks_total", "conclave_media_ticks_late_total", "conclave_media_ticks_skipped_total"} {
-		count, err := n.Metric(ctx, name, nil)
-		must(t, err)
-		t.Log(name, count)
-	}
 	await(t, ctx, "the quiet customer's mail", func() (got int, all bool) {
 		for _, m := range post.Emails(t, 1) {
 			if strings.Contains(m.Header.Get("To"), "@acme.example") {
@@ -104,6 +99,11 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 		return got, got == (rounds+4)/5
 	})
 	stop()
+	for _, name := range []string{"conclave_media_ticks_total", "conclave_media_ticks_late_total", "conclave_media_ticks_skipped_total"} {
+		count, err := n.Metric(ctx, name, nil)
+		must(t, err)
+		t.Log(name, count)
+	}
 	t.Logf("slowest request %v; most memory with children %d MiB; %d rounds\n%s",
 		slowest, peak>>20, rounds, hog)
 	if peak > 1e9 && !node.Race {
