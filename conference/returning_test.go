@@ -4,7 +4,6 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -113,7 +112,7 @@ func TestRejoinReplacesTheSeat(t *testing.T) {
 	if heir, err = again(roster.ParticipantState{}); err != nil {
 		t.Fatal(err)
 	}
-	port := mixer.NewPort(nil, nil)
+	port := h.newPort()
 	if err := heir.Enter(port, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +140,7 @@ func TestRejoinReplacesTheSeat(t *testing.T) {
 	}
 	g.seat.Leave(store.CauseLost)
 	g.released(t)
-	if err := heir.Enter(mixer.NewPort(nil, nil), nil); !errors.Is(err, roster.ErrEnded) {
+	if err := heir.Enter(h.newPort(), nil); !errors.Is(err, roster.ErrEnded) {
 		t.Error(err)
 	}
 	<-c.closed
