@@ -49,7 +49,7 @@ func (o *outage) forwardEnd() {
 	case r := <-m.released:
 		m.released = nil
 		if m.route.hasPeer() && (r.Cause == store.CauseHangup || r.Cause == store.CausePeerLost) {
-			party := lostParty{room: *m.room, id: m.route.participant, since: r.At.Add(-r.Outage)}
+			party := lostParty{room: *m.room, id: m.route.participant, since: r.At.Add(-r.Outage), handedOver: true}
 			s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
 		}
 	default:
@@ -63,12 +63,14 @@ type lostParty struct {
 	since time.Time
 	// lostSite is set if the party is only known from the copy of that site.
 	lostSite string
+	// handedOver is set if this node may stop at once. The stop then waits for the report, until that fails.
+	handedOver bool
 }
 
 // EndBridge releases the other party of a call that has ended at a lost site, if it has one. It does not wait.
 func (s *Service) EndBridge(cp *call.Checkpoint) {
 	if room := RoomOf(cp.JSON()); conference.PolicyOf(room).TwoParty && cp.Stay != nil {
-		party := lostParty{room, cp.Stay.Participant.ID, cp.Migration.LastAlive, cp.Migration.From}
+		party := lostParty{room: room, id: cp.Stay.Participant.ID, since: cp.Migration.LastAlive, lostSite: cp.Migration.From}
 		s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
 	}
 }
@@ -92,8 +94,8 @@ func (s *Service) reportToSuccessor(party lostParty) bool {
 func (s *Service) reportLostParty(party lostParty) {
 	var over sites.Assignment
 	hasSuccessor := false
-	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
-		if s.siteIsBack(party) {
+	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end); {
+		if s.siteIsBack(party) || s.node.Tasks.Closed() && !party.handedOver {
 			return
 		}
 		hasSuccessor = hasSuccessor || s.reportToSuccessor(party)
@@ -108,6 +110,7 @@ func (s *Service) reportLostParty(party lostParty) {
 		select {
 		case <-s.node.Clock.After(lostPartyPause):
 		case <-s.node.Tasks.Closing():
+			return
 		}
 	}
 }

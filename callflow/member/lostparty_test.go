@@ -63,6 +63,20 @@ func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
 	}
 }
 
+func TestAStopWaitsForTheReportOfAHandedOverCall(t *testing.T) {
+	for cause, want := range map[store.ReleaseCause]int{store.CauseHangup: 1, store.CauseLeft: 0, store.CauseMoved: 0} {
+		site := &siteWithStall{}
+		node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
+		m := New(node, Config{Foci: site, Locator: site}).Attach(node.NewCall(store.Call{}))
+		released := make(chan conference.Release, 1)
+		released <- conference.Release{Cause: cause}
+		m.released, m.participantState, m.route.where.Kind = released, &roster.ParticipantState{Connected: true}, store.KindMain
+		if err := node.Run(t.Context(), func() {}, m.outage.forwardEnd); err != nil || site.reports != want {
+			t.Errorf("%s: %d reports, %v", cause, site.reports, err)
+		}
+	}
+}
+
 // lostSite is a cluster in which site b takes over site a at a time.
 type lostSite struct {
 	Foci
