@@ -300,3 +300,15 @@ func TestUnresponsiveDatabase(t *testing.T) {
 		}
 	})
 }
+
+func TestAnOutageThatHasJustEndedIsNoInternalError(t *testing.T) {
+	d := backend.NewDatabase(func(context.Context) error { return nil }, clockwork.NewFakeClock())
+	bug := errors.New("syntax error")
+	for cause, want := range map[error]error{
+		store.ErrUnreached: backend.ErrLost, store.ErrReadOnly: backend.ErrLost, store.ErrSuperseded: backend.ErrLost, bug: bug,
+	} {
+		if err := d.Do(t.Context(), func(context.Context) error { return errors.Join(cause) }); !errors.Is(err, want) {
+			t.Errorf("%v: %v", cause, err)
+		}
+	}
+}

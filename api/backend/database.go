@@ -179,7 +179,12 @@ func (d *Database) Explain(ctx context.Context, err error) error {
 	if errors.Is(err, journal.ErrReplaying) || errors.Is(err, store.ErrWatermark) {
 		return ErrUnavailable
 	}
-	if _, unforeseen := AsProblem(err); !unforeseen || errors.Is(ctx.Err(), context.Canceled) || d.answers(context.WithoutCancel(ctx)) {
+	if _, unforeseen := AsProblem(err); !unforeseen || errors.Is(ctx.Err(), context.Canceled) {
+		return err
+	}
+	// After a switchover, the new primary may already answer the ping.
+	failedOver := errors.Is(err, store.ErrUnreached) || errors.Is(err, store.ErrReadOnly) || errors.Is(err, store.ErrSuperseded)
+	if d.answers(context.WithoutCancel(ctx)) && !failedOver {
 		return err
 	}
 	return ErrLost
