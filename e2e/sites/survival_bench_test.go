@@ -61,6 +61,11 @@ func (b *bench) provision(kinds []endpointKind) {
 			Password: password, Tone: farTone})
 		b.must(err)
 	}
+	for _, n := range b.nodesOf(b.process(b.farNode).Site, b.farNode) { // another site asks any of them, and they poll each other
+		b.until(n+" has the registrations", func() bool {
+			return b.metrics(n)["conclave_registrations"] >= b.metrics(b.farNode)["conclave_registrations"]
+		})
+	}
 }
 
 const password = "wonderland"
