@@ -82,7 +82,7 @@ type (
 	Calling struct{}
 	// Vanishing comes before the call ends here without a BYE, because another node has it.
 	Vanishing struct {
-		HandedOver bool // this node has owned the call until now, so its view is current
+		HandedOver bool // in a handover this node's view of the call is current; in a failover it may be stale
 	}
 	// Abandoned reports that the SIP dialog of a vanished call has been dropped.
 	Abandoned struct{}

@@ -63,7 +63,7 @@ type lostParty struct {
 	since time.Time
 	// lostSite is set if the party is only known from the copy of that site.
 	lostSite string
-	// handedOver is set if this node may stop at once. The stop then waits for the report, until that fails.
+	// handedOver makes a stopping node send the report too. The stop waits until it has succeeded, or failed once.
 	handedOver bool
 }
 
