@@ -33,7 +33,10 @@ func (c *Call) answer(r *sip.Request) *sip.Response {
 	switch {
 	case r.Method == sip.CANCEL: // nothing of the node's waits for an answer
 		return response(r, 200, "OK", c.tag)
-	case ours != c.tag || theirs != c.remoteTag || !c.over.IsZero():
+	case ours != c.tag || theirs != c.remoteTag:
+		return response(r, 481, "Call/Transaction Does Not Exist", c.tag)
+	case !c.over.IsZero():
+		c.disowned = true
 		return response(r, 481, "Call/Transaction Does Not Exist", c.tag)
 	case r.CSeq().SeqNo <= c.theirs && !c.dial.IgnoresCSeq: // RFC 3261 section 12.2.2
 		c.ear.event(time.Now(), fmt.Sprintf("%s with CSeq %d after %d", r.Method, r.CSeq().SeqNo, c.theirs))

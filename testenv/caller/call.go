@@ -59,6 +59,7 @@ type Call struct {
 	fax       bool         // our descriptions have T.38 in place of the audio
 	hadVideo  bool         // so our descriptions keep its m= line
 	inviting  bool         // a re-INVITE of ours is under way
+	disowned  bool         // a request in the dialog came after its end, and got 481
 	offered   bool         // the next ACK answers our offer
 	cancelled *sip.Request // the first INVITE, if we have given it up
 	acks      []acknowledgement

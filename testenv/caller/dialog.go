@@ -196,10 +196,15 @@ func (c *Call) HangUp(ctx context.Context) error {
 	c.end("hung up")
 	c.mu.Unlock()
 	res, err := c.phone.request(ctx, to, bye)
-	if err == nil && res.StatusCode >= 300 {
-		err = &Refused{"BYE", res.StatusCode, res.Reason}
+	if err != nil || res.StatusCode < 300 {
+		return err
 	}
-	return err
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if res.StatusCode == 481 && c.disowned { // the BYE has crossed a request of the node, and our 481 to that has ended the dialog first
+		return nil
+	}
+	return &Refused{"BYE", res.StatusCode, res.Reason}
 }
 
 // Hold puts the node on hold: it need send no audio, and gets none (RFC 3264 section

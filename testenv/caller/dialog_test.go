@@ -253,6 +253,23 @@ func TestRequestsInTheDialog(t *testing.T) {
 }
 
 // With external media, a phone handles only the dialog. It reports the destination, and leaves the socket alone.
+func TestByeCrossesARequestOfTheNode(t *testing.T) {
+	for _, crosses := range []bool{true, false} {
+		c, p := connect(t, Dial{})
+		ended := during(func() error { return c.HangUp(soon(t)) })
+		bye := p.expect(sip.BYE)
+		if crosses {
+			if res := p.request(p.sip, "INVITE", 1, p.describe(sendRecv)); res.StatusCode != 481 {
+				t.Fatalf("a re-INVITE after the BYE: %v", res)
+			}
+		}
+		p.respond(bye, 481, "Call/Transaction Does Not Exist", "")
+		if err := <-ended; (err == nil) != crosses {
+			t.Errorf("481 to a BYE, with a crossing request %t: HangUp returns %v", crosses, err)
+		}
+	}
+}
+
 func TestApart(t *testing.T) {
 	c, p := connect(t, Dial{Apart: true})
 	if to, event, now := c.Wants(); !now || to != addressOf(p.audio) || event != 97 {
