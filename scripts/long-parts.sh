@@ -29,7 +29,8 @@ survival-1  ^e2e/sites$               ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
 survival-2  ^e2e/sites$               ^TestSurvival(At|On)
 survival-3  ^e2e/sites$               ^TestSurvival
 standby-1   ^e2e/sites$               ^TestStandbyOf(Two|Three)Sites
-standby-2   ^e2e/sites$               ^TestStandby
+standby-2   ^e2e/sites$               ^TestStandbyOfPages
+standby-3   ^e2e/sites$               ^TestStandby
 database    ^e2e/sites$               Database|TimeToTheRoom
 partitions  ^e2e/sites$               Cut|Bridged
 services    ^e2e/sites$               ^Test(Emergency|Complaints|Fax)
