@@ -34,6 +34,7 @@ standby-3   ^e2e/sites$               ^TestStandby
 database    ^e2e/sites$               Database|TimeToTheRoom
 partitions  ^e2e/sites$               Cut|Bridged
 services    ^e2e/sites$               ^Test(Emergency|Complaints|Fax)
+failover    ^e2e/sites$               Killed|Frozen|Failover|Outlives|Takeover|Quorum|LosesItsDisk
 sites       ^e2e/sites$               .
 doors       ^e2e/tenants$             EachDoor|ActorTravels
 tenants     ^e2e/tenants$             .
