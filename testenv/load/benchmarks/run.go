@@ -35,7 +35,8 @@ func (r *runner) build(ctx context.Context, chosen []section) (err error) {
 	const program = "./cmd/conclave"
 	commands := map[string][]string{} // by package
 	if r.program == "" {
-		r.program, commands[program] = r.executable(program), []string{"build"}
+		// The tables name the program's commit, also if GOFLAGS turns its stamp off.
+		r.program, commands[program] = r.executable(program), []string{"build", "-buildvcs=auto"}
 	}
 	r.logs = cmp.Or(r.logs, filepath.Join(r.root, "bin", "benchmarks", time.Now().UTC().Format("20060102-150405")))
 	for _, path := range []*string{&r.root, &r.program, &r.logs} {
