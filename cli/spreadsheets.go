@@ -111,8 +111,7 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 				err = savePasswords(t, passwords, &r, upload)
 			}
 			if err != nil {
-				var refused *client.Error
-				if errors.As(err, &refused) {
+				if _, ok := errors.AsType[*client.Error](err); ok {
 					return fmt.Errorf("%s: %w", t.args[0], err)
 				}
 				return err

@@ -70,13 +70,13 @@ export const wrong: NewRoom = { name: 'board', account: 'acme', codeDigits: 'six
 
 func TestReleaseOpenAPIWorksWithCommonTools(t *testing.T) {
 	testenv.Long(t)
-	tools.Need(t, tools.NPM)
+	tools.NeedNPM(t)
 	t.Setenv("REDOCLY_TELEMETRY", "off")
 	t.Setenv("REDOCLY_SUPPRESS_UPDATE_NOTICE", "true")
 	ctx, dir := within(t, 10*time.Minute), t.TempDir()
-	// Redocly 2 needs a newer Node.js than Debian 12 has.
+	// openapi-typescript needs the compiler API of TypeScript 5.
 	runIn(t, ctx, dir, "npm", "install", "--prefix", dir, "--ignore-scripts", "--no-audit",
-		"@redocly/cli@1.34.21", "openapi-typescript@7.13.0", "typescript@5.9.3")
+		"@redocly/cli@2.101.1", "openapi-typescript@7.13.0", "typescript@5.9.3")
 	n := startNode(t, ctx)
 	for _, name := range []string{"openapi.json", "openapi.yaml", "openapi-3.0.json", "openapi-3.0.yaml"} {
 		must(t, os.WriteFile(filepath.Join(dir, name), getFromAPI(t, ctx, n, name), 0o600))

@@ -31,7 +31,7 @@ func TestSDK(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 15*time.Minute)
 	if !isAlone() {
-		againAlone(t, ctx, sdkDir+"="+installNPM(t, ctx, "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.16"))
+		againAlone(t, ctx, sdkDir+"="+installNPM(t, ctx, "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.18"))
 		return
 	}
 	c := startClusterWith(t, ctx, localAppFlags(t), []string{"a1", "a2", "a3"})
@@ -63,7 +63,7 @@ func TestSDK(t *testing.T) {
 }
 
 func installNPM(t *testing.T, ctx context.Context, packages ...string) (dir string) {
-	tools.Need(t, tools.NPM)
+	tools.NeedNPM(t)
 	dir = t.TempDir()
 	args := append([]string{"install", "--prefix", dir, "--ignore-scripts"}, packages...)
 	if out, err := exec.CommandContext(ctx, "npm", args...).CombinedOutput(); err != nil {

@@ -1,10 +1,9 @@
 # shellcheck shell=bash
-# The Debian packages that the tests need. scripts/test sources this file.
+# The Debian packages that the tests need. scripts/test sources this file. Their Node.js is too old, so it is not among them.
 
 needed=(sip-tester baresip baresip-ffmpeg linphone-cli zbar-tools ffmpeg sox flite espeak-ng postgresql pgbouncer freeradius kamailio
 	kamailio-tls-modules rtpengine-daemon coturn python3-aiosmtpd prometheus iproute2 nftables jq g++ libopus0 libspeex1 libbcg729-0
 	libspandsp-dev nginx-light pebble tshark sngrep)
-command -v npm >/dev/null || needed+=(npm)
 # Releases differ in these. One is needed.
 libavcodec=(libavcodec61 libavcodec60 libavcodec59)
 # Not every release has these: a browser (Ubuntu's is a snap), and WebRTC's iLBC to compare ours with.

@@ -40,13 +40,14 @@ func TestBadBodies(t *testing.T) {
 		status     int
 		says       []string
 	}{
-		"unknown names":       {rooms, unknown(6000), 422, []string{"first 10 of 60", "body.k"}},
+		"unknown names":       {rooms, unknown(6000), 422, []string{"first 10 of at least 100 errors", "body.k"}},
+		"some unknown names":  {topUps, `{"amount":"1.00",` + unknown(30)[1:], 422, []string{"first 10 of 30 errors"}},
 		"an unknown name":     {topUps, `{"amount":"1.00","currancy":"USD"}`, 422, []string{"body.currancy", "unexpected property"}},
 		"a long name":         {rooms, `{"` + long + `":1}`, 422, []string{"body.aaa", "…"}},
 		"a long text":         {topUps, `{"amount":"1.00","reason":"` + long + `"}`, 422, []string{"body.reason", "255"}},
 		"a long number":       {topUps, `{"amount":` + strings.Repeat("9", 60_000) + `}`, 400, []string{"999… is too large"}},
 		"a large number":      {rooms, `{"account":"account one","name":"x","maxParticipants":1e400}`, 400, []string{"1e400 is too large"}},
-		"a long list":         {"/api/v1/webhooks", `{"url":"https://example.com/","events":[` + strings.Repeat("1,", 20_000) + `1]}`, 422, []string{"first 10 of 2"}},
+		"a long list":         {"/api/v1/webhooks", `{"url":"https://example.com/","events":[` + strings.Repeat("1,", 20_000) + `1]}`, 422, []string{"first 10 of at least 100 errors"}},
 		"deep lists":          {rooms, strings.Repeat("[", 5_000) + strings.Repeat("]", 5_000), 400, []string{"nested more than"}},
 		"a name twice":        {topUps, `{"amount":"1.00","amount":"100.00"}`, 400, []string{`amount\" appears twice`}},
 		"in two cases":        {topUps, `{"amount":"1.00","AMOUNT":"100.00"}`, 400, []string{`AMOUNT\" appears twice`}},

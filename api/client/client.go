@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -85,9 +86,7 @@ func Send(ctx context.Context, c *Client, method, path string, body, out any) er
 func List[T any](ctx context.Context, c *Client, path string, query url.Values) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		q := url.Values{}
-		for k, v := range query {
-			q[k] = v
-		}
+		maps.Copy(q, query)
 		for {
 			page, err := Get[v1.Page[T]](ctx, c, path, q)
 			if err != nil {

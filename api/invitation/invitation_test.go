@@ -38,7 +38,7 @@ func TestInvitation(t *testing.T) {
 			t.Errorf("%s: %v\n%s", name, err, got)
 		}
 	}
-	for _, line := range strings.Split(strings.TrimSuffix(calendar, "\r\n"), "\r\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(calendar, "\r\n"), "\r\n") {
 		if len(line) > 75 || strings.ContainsAny(line, "\r\n") {
 			t.Errorf("the line %q is too long, or two", line)
 		}

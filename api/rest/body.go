@@ -91,8 +91,7 @@ func checkJSON(text []byte) error {
 	}
 	var all json.RawMessage
 	if err := json.Unmarshal(text, &all); err != nil {
-		var syntax *json.SyntaxError
-		if errors.As(err, &syntax) {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			return fmt.Errorf("JSON syntax error at byte %d: %w", syntax.Offset, err)
 		}
 		return err

@@ -64,6 +64,9 @@ const (
 	maxLocation = 200
 )
 
+// validatedErrors is the number of errors after which huma stops counting.
+const validatedErrors = 100
+
 // TruncateProblem bounds an error response: it keeps the first errors, and quotes at most a word of the request. It adds the reasons
 // for those errors. Other responses are unchanged.
 func TruncateProblem(_ huma.Context, _ string, answer any) (any, error) {
@@ -78,7 +81,10 @@ func TruncateProblem(_ huma.Context, _ string, answer any) (any, error) {
 	}
 	out := p
 	out.Detail = problem.Truncate(p.Detail, maxDetail)
-	if len(p.Errors) > maxErrors {
+	switch {
+	case len(p.Errors) >= validatedErrors:
+		out.Detail = fmt.Sprintf("%s; these are the first %d of at least %d errors", out.Detail, maxErrors, len(p.Errors))
+	case len(p.Errors) > maxErrors:
 		out.Detail = fmt.Sprintf("%s; these are the first %d of %d errors", out.Detail, maxErrors, len(p.Errors))
 	}
 	out.Errors = nil

@@ -47,10 +47,7 @@ func (p price) cost(began time.Time, lasted time.Duration) money.Amount {
 		}
 	}
 	const step = money.Unit / 10_000 // four decimal places
-	cost := (sum + 30*step) / (60 * step) * step
-	if cost < p.least {
-		cost = p.least
-	}
+	cost := max((sum+30*step)/(60*step)*step, p.least)
 	if p.most > 0 && cost > p.most {
 		cost = p.most
 	}

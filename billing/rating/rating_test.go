@@ -32,10 +32,7 @@ func slow(p store.Price, start time.Time, d time.Duration) (billed time.Duration
 		}
 	}
 	steps, _ := new(big.Int).SetString(sum.Quo(sum, big.NewRat(100, 1)).FloatString(0), 10) // half away from zero
-	amount = money.Amount(steps.Int64()) * 100
-	if amount < p.Least {
-		amount = p.Least
-	}
+	amount = max(money.Amount(steps.Int64())*100, p.Least)
 	if p.Most > 0 && amount > p.Most {
 		amount = p.Most
 	}

@@ -46,7 +46,7 @@ func TestAShortCut(t *testing.T) {
 		"they return late":                                {briefPartition(35), Home},
 		"they are compared with the others again":         {unheard, Gaps},
 		"a call that ends in it is charged until the cut": {hangUp(20), ""},
-		"but no less": {hangUp(15), Records},
+		"but no less":                                     {hangUp(15), Records},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, v := range All(c.run, Budgets{}) {

@@ -14,7 +14,7 @@ func TestLedgerWatchFindsLosses(t *testing.T) {
 	at := func(second int) time.Time { return time.Unix(int64(second), 0) }
 	for second, entries := range []string{"a", "a b c", "a d", "a b d", "a b c d", "a e", "a b e"} {
 		present := map[string]bool{}
-		for _, entry := range strings.Fields(entries) {
+		for entry := range strings.FieldsSeq(entries) {
 			present[entry] = true
 		}
 		l.note(at(second), present)

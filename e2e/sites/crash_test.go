@@ -18,7 +18,7 @@ func TestRaftLeaderIsKilled(t *testing.T) {
 	// Rooms are spread over the nodes, so one of a few has another focus.
 	var remote participant
 	room, focus := "", leader
-	for _, digit := range strings.Split("23456789", "") {
+	for digit := range strings.SplitSeq("23456789", "") {
 		room = digit + "234567"
 		w.must(w.operator.AddRoom(w.ctx, w.Lab, "alpha-1", "alpha", room))
 		remote = w.callRoom("beta-1", room)

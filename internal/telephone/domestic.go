@@ -1,12 +1,13 @@
 package telephone
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 )
 
 // territories groups the regions that call one another within one national numbering plan. A territory that is dialled as a foreign
@@ -155,10 +156,13 @@ func subscriberPatterns(plan *phonenumbers.PhoneMetadata) []string {
 	return patternsOf(plan.GetFixedLine(), plan.GetMobile(), plan.GetVoip(), plan.GetPersonalNumber())
 }
 
-// patternsOf returns "NA", which matches no digits, for a kind of number that a plan lacks.
+// noNumber is a pattern that matches no digits.
+const noNumber = "NA"
+
+// patternsOf returns noNumber for a kind of number that a plan lacks. The library's empty pattern would match the start of any number.
 func patternsOf(kinds ...*phonenumbers.PhoneNumberDesc) (patterns []string) {
 	for _, kind := range kinds {
-		patterns = append(patterns, kind.GetNationalNumberPattern())
+		patterns = append(patterns, cmp.Or(kind.GetNationalNumberPattern(), noNumber))
 	}
 	return patterns
 }

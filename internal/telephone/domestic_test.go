@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 )
 
 func TestClassify(t *testing.T) {
@@ -59,7 +59,7 @@ func TestClassifyTheExamplesOfAllRegions(t *testing.T) {
 		country := in(t, region)
 		classifier := country.Classifier()
 		check := func(of string, kind phonenumbers.PhoneNumberType, surplus string, want Class) {
-			if n := phonenumbers.GetExampleNumberForType(of, kind); n != nil && classifier.Classify(e164(n)+surplus) != want {
+			if n := phonenumbers.GetExampleNumberForTypeInRegion(of, kind); n != nil && classifier.Classify(e164(n)+surplus) != want {
 				t.Errorf("from %s, +%s%s of %s does not have class %d", region, e164(n), surplus, of, want)
 			}
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 )
 
 // IsUniversalEmergency reports whether digits are 112 or 911, which a mobile phone connects in every country (3GPP TS 22.101).

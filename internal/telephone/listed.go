@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 )
 
 // shortestOutside is the fewest digits of a number that is neither an extension nor a short number.
@@ -15,9 +15,8 @@ const shortestOutside = 7
 // makes a block, because business cards have one before the extension. Letters are refused, because most are remarks, such as (home).
 func (c Country) Listed(text string) (string, error) {
 	text = strings.TrimSpace(text)
-	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
-	n := c.Read(withoutOptionalZero(phone))
-	if !n.isCallable() || extension != "" || fraction.MatchString(text) || continued.MatchString(text) {
+	n := c.Read(withoutOptionalZero(text))
+	if !n.isCallable() || hasExtension(text) || fraction.MatchString(text) || continued.MatchString(text) {
 		return "", fmt.Errorf("%q is not one telephone number; write it like +49 89 123450, without a remark", text)
 	}
 	if n.global == "" {

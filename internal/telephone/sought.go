@@ -3,7 +3,7 @@ package telephone
 import (
 	"strings"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 )
 
 // shortestWhole is how many digits a number has, with that of its country, that is no part of another.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 	"pgregory.net/rapid"
 )
 
@@ -110,6 +110,11 @@ func TestTyped(t *testing.T) {
 		"+1 866 555":               "wrong length",
 		"+999 866 555 2637":        "no such country",
 		"+1 866 555 2637 ext. 12":  "without it",
+		"+999 866 555 2637 x12":    "without it",
+		"1-800-FLOWERS ext. 12":    "without it",
+		"089 123450;ext=12":        "without it",
+		"tel:+4989123450;ext=5":    "without it",
+		"1-800-FLOWERS x12 ":       "without it",
 		"*31#18665552637":          "digits alone",
 		"18665552637'; DROP TABLE": "not a telephone number",
 	} {

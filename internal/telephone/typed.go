@@ -5,20 +5,20 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 
 	"github.com/conclave-voice/conclave/internal/refusal"
 )
 
 // Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS. It refuses a block or a list.
 func (c Country) Typed(text string) (string, error) {
-	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
-	if extension != "" {
+	if hasExtension(text) {
 		return "", refusal.Mark(fmt.Errorf("%q has an extension; write the number without it", text), "", "phone-number")
 	}
 	if err := c.checkSingle(text); err != nil {
 		return "", err
 	}
+	phone := text
 	if phonenumbers.IsAlphaNumber(phone) {
 		phone = phonenumbers.ConvertAlphaCharactersInNumber(phone)
 	}
@@ -41,6 +41,14 @@ func (c Country) Typed(text string) (string, error) {
 				"sign out if the carrier sends it so", text), "", "phone-length")
 	}
 	return e164(whole), nil
+}
+
+// hasExtension reports whether a number ends in an extension, such as "ext. 12". The parser finds it before it looks at the country
+// or the length, so neither the region nor the error matters.
+func hasExtension(text string) bool {
+	var number phonenumbers.PhoneNumber
+	_ = phonenumbers.ParseToNumber(text, "US", &number)
+	return number.GetExtension() != ""
 }
 
 // Prefix parses the typed prefix of a rate. International and national dialling prefixes are no part of it.

@@ -1,7 +1,7 @@
 package telephone
 
 import (
-	"github.com/nyaruka/phonenumbers"
+	"github.com/nyaruka/phonenumbers/v2"
 	"golang.org/x/text/language"
 	"golang.org/x/text/language/display"
 )

@@ -92,7 +92,7 @@ func wrong(text string) error {
 }
 
 func parseDays(text string) (set Days, err error) {
-	for _, part := range strings.Split(text, ",") {
+	for part := range strings.SplitSeq(text, ",") {
 		first, last, isRange := strings.Cut(part, "-")
 		if !isRange {
 			last = first

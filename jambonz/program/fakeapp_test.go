@@ -191,8 +191,12 @@ func (a *fakeApp) dial(_ context.Context, _, address string) (net.Conn, error) {
 
 func (s *appSocket) read() {
 	for {
-		frame, err := ws.ReadFrame(s.conn)
+		header, err := ws.ReadHeader(s.conn)
 		if err != nil {
+			return
+		}
+		frame := ws.Frame{Header: header, Payload: make([]byte, header.Length)}
+		if _, err := io.ReadFull(s.conn, frame.Payload); err != nil {
 			return
 		}
 		switch frame = ws.UnmaskFrameInPlace(frame); frame.Header.OpCode {

@@ -27,7 +27,7 @@ func TestHeadersCannotForgeIdentityOrRouting(t *testing.T) {
 		"X-Line": `"a\r\nVia: b"`, "X-Object": `{}`, "X-Empty": `""`, "X Y": `"1"`, "X-A:": `"1"`, "Via\r\nX": `"1"`,
 		"Alert-Info": `"<http://x>;info=alert-autoanswer"`, "Call-Info": `"<sip:x>;answer-after=0"`,
 	}
-	for _, name := range strings.Fields(`From f t v To VIA Route Record-Route Contact Call-ID CSeq Max-Forwards Content-Length Require
+	for name := range strings.FieldsSeq(`From f t v To VIA Route Record-Route Contact Call-ID CSeq Max-Forwards Content-Length Require
 		P-Asserted-Identity p_asserted_identity P-Charge-Info P-Served-User Remote-Party-ID Identity Privacy Diversion History-Info
 		Referred-By Refer-To Replaces Authorization Proxy-Authorization Session-Expires Resource-Priority Geolocation Answer-Mode
 		X-Conclave-Proof x_conclave_room X-Forwarded-For`) {

@@ -413,7 +413,7 @@ func TestTrap12RefusalsAreSent(t *testing.T) {
 
 func drop(text, name string) string {
 	var kept []string
-	for _, line := range strings.Split(text, "\r\n") {
+	for line := range strings.SplitSeq(text, "\r\n") {
 		if !strings.HasPrefix(line, name+":") {
 			kept = append(kept, line)
 		}

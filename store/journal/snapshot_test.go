@@ -26,8 +26,8 @@ func scribble(t *testing.T, v reflect.Value, digit byte, depth int) {
 	case v.CanFloat():
 		v.SetFloat(float64(digit))
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			scribble(t, v.Field(i), digit, depth)
+		for _, field := range v.Fields() {
+			scribble(t, field, digit, depth)
 		}
 	case depth == 0:
 	case v.Kind() == reflect.Pointer:

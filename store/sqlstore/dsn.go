@@ -54,8 +54,7 @@ func file(path string, fail func(string, ...any) (target, error)) (target, error
 func server(dsn string, fail func(string, ...any) (target, error)) (target, error) {
 	u, err := url.Parse(dsn)
 	if err != nil {
-		var cause *url.Error
-		if errors.As(err, &cause) {
+		if cause, ok := errors.AsType[*url.Error](err); ok {
 			err = cause.Err // without the URL, hence the password
 		}
 		return fail("%v; %s, with %%XX for special characters", err, forms)

@@ -17,7 +17,7 @@ const webhookColumns = "id, customer_id, url, secret, events, created_at, old_se
 func scanWebhook(r scanner) (w store.Webhook, err error) {
 	var events string
 	err = r.Scan(&w.ID, &w.CustomerID, &w.URL, &w.Secret, &events, instant{&w.CreatedAt}, asJSON{&w.Old})
-	for _, t := range strings.Fields(events) {
+	for t := range strings.FieldsSeq(events) {
 		w.Events = append(w.Events, store.EventType(t))
 	}
 	return w, err

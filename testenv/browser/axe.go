@@ -19,12 +19,12 @@ import (
 )
 
 // axeVersion pins axe-core, the accessibility checker. Tests fetch it, because its licence (MPL-2.0) differs from ours.
-const axeVersion = "axe-core@4.14.1"
+const axeVersion = "axe-core@4.14.2"
 
 // Axe fetches axe-core from the npm registry.
 func Axe(t testing.TB) string {
 	t.Helper()
-	tools.Need(t, tools.Tool{Program: "npm", Package: "npm"})
+	tools.NeedNPM(t)
 	dir := t.TempDir()
 	if out, err := exec.CommandContext(t.Context(), "npm", "pack", axeVersion, "--silent", "--pack-destination", dir).CombinedOutput(); err != nil {
 		t.Fatalf("npm pack: %v: %s", err, out)

@@ -70,7 +70,7 @@ func Start(t testing.TB) *Cluster {
 func needPrograms(t testing.TB) {
 	t.Helper()
 	tools.Need(t, tools.Nftables, tools.OpenSSL)
-	for _, program := range strings.Fields("etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl helm coredns") {
+	for program := range strings.FieldsSeq("etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kubectl helm coredns") {
 		if _, err := exec.LookPath(program); err != nil {
 			tools.Missing(t, "%s is not in PATH: scripts/test --long kubernetes installs it, if micromamba is there", program)
 		}

@@ -220,7 +220,7 @@ func pids(ctx context.Context, name string) (all []int, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("look for processes in %s: %w", name, err)
 	}
-	for _, field := range strings.Fields(out) {
+	for field := range strings.FieldsSeq(out) {
 		if pid, err := strconv.Atoi(field); err == nil {
 			all = append(all, pid)
 		}

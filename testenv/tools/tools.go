@@ -32,7 +32,6 @@ var (
 	Aiosmtpd     = Tool{"aiosmtpd", "python3-aiosmtpd"}
 	Coturn       = Tool{"turnserver", "coturn"}
 	Pebble       = Tool{"pebble", "pebble"}
-	NPM          = Tool{"npm", "npm"}
 	Pocketsphinx = Tool{"pocketsphinx_continuous", "pocketsphinx"}
 	Tshark       = Tool{"tshark", "tshark"}
 	Sngrep       = Tool{"sngrep", "sngrep"}
@@ -68,6 +67,14 @@ func Need(t testing.TB, wanted ...Tool) {
 	}
 	if len(packages) > 0 {
 		missing(t, packages...)
+	}
+}
+
+// NeedNPM is like Need for npm. Debian's package comes with a Node.js that is too old.
+func NeedNPM(t testing.TB) {
+	t.Helper()
+	if _, err := exec.LookPath("npm"); err != nil {
+		Missing(t, "npm is missing: install Node.js 26 or later")
 	}
 }
 

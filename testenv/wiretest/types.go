@@ -172,8 +172,8 @@ func fill(v reflect.Value, parents []reflect.Type) {
 		v.Set(reflect.MakeMap(v.Type()))
 		v.SetMapIndex(key, item)
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			fill(v.Field(i), parents)
+		for _, field := range v.Fields() {
+			fill(field, parents)
 		}
 	}
 }

@@ -22,7 +22,7 @@ export const watchRinger = listener => context.addEventListener('statechange', l
 
 /**
  * play repeats a sound until it is called with another, or with none. It needs no timers, which browsers slow down in a hidden page.
- * @param {keyof patterns} [name]
+ * @param {keyof typeof patterns} [name]
  */
 export function play(name) {
   if (name) context.resume();
