@@ -76,15 +76,15 @@ func Start(t testing.TB, o Options) *Phone {
 
 func (p *Phone) writeConfiguration(t testing.TB, dir string) {
 	t.Helper()
-	voice := filepath.Join(dir, "voice.wav")
-	if err := p.options.voice(t).WriteWAV(voice); err != nil {
+	const voice = "voice.wav"
+	if err := p.options.voice(t).WriteWAV(filepath.Join(dir, voice)); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Mkdir(p.recordings, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	for name, content := range map[string]string{
-		"config":   p.options.configuration(p.ports, voice, filepath.Base(p.recordings)), // baresip cuts long paths short
+		"config":   p.options.configuration(p.ports, voice, filepath.Base(p.recordings)), // relative: baresip cuts paths at 127 bytes
 		"accounts": p.options.account(p.ports),
 		"contacts": p.options.contacts(),
 	} {
