@@ -190,6 +190,23 @@ func TestEventsOfACall(t *testing.T) {
 	}
 }
 
+// A reader that shows who speaks needs no other events than the speakers'.
+func TestEventsOfASpeakerWhoHangsUp(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 2*time.Minute)
+	n := startRun(t, ctx)
+	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
+	all := follow(t, ctx, "participant,speaker", n)
+
+	ann := phone(t, 0, baresip.Options{})
+	dialIn(t, ctx, n, ann, "1111111")
+	all.until("speaker.started", 1)
+	must(t, ann.Hangup(ctx))
+	if got := all.until("participant.left", 1); got[len(got)-2].Type != "speaker.stopped" {
+		t.Errorf("the events are %v, want speaker.stopped before participant.left", got)
+	}
+}
+
 // crowd returns a lightweight phone for many calls.
 func crowd(t *testing.T) *caller.Phone {
 	t.Helper()

@@ -1,18 +1,17 @@
 package events
 
 import (
-	"context"
-	"time"
-
-	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
-	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // Decided emits a conference's roster events. It is conference.Config.OnEvents.
 func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
+	if h == nil {
+		return
+	}
 	for _, e := range decided {
+		h.stopSpeakers(row, e)
 		data := conferenceOf(row, e.Participant)
 		data.Change, data.Caller, data.Role, data.Cause = string(e.Kind), e.Caller, e.Role, string(e.Cause)+string(e.Reason)
 		if e.Recording != nil {
@@ -58,51 +57,6 @@ func typeOf(e roster.Event) store.EventType {
 		return store.EventParticipantChanged
 	}
 	return store.EventConferenceChanged
-}
-
-// The polling intervals for speakers, with and without subscribers.
-const speakersEvery, idleSpeakersEvery = 40 * time.Millisecond, 250 * time.Millisecond
-
-// WatchSpeakers emits events when participants of a node's conferences start or stop speaking, until ctx is done.
-func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
-	var before map[store.ConferenceID]map[store.ParticipantID]bool
-	for ctx.Err() == nil {
-		wanted := h.SpeakersWanted()
-		if wanted == nil {
-			before = nil
-			pacing.Sleep(ctx, pacing.Aligned(h.config.Clock), idleSpeakersEvery)
-			continue
-		}
-		now := map[store.ConferenceID]map[store.ParticipantID]bool{}
-		for _, c := range host.Conferences() {
-			if wanted(c.Row().CustomerID) {
-				now[c.ID()] = h.emitSpeakers(c, before[c.ID()])
-			}
-		}
-		before = now
-		pacing.Sleep(ctx, h.config.Clock, speakersEvery)
-	}
-	return nil
-}
-
-// emitSpeakers emits the changes, and returns the current speakers.
-func (h *Hub) emitSpeakers(c *conference.Conference, before map[store.ParticipantID]bool) map[store.ParticipantID]bool {
-	row, now := c.Row(), map[store.ParticipantID]bool{}
-	for _, s := range c.Speakers() {
-		now[s.Participant] = true
-	}
-	about := About{Customer: row.CustomerID, Account: row.AccountID}
-	for who := range before {
-		if !now[who] {
-			c.While(who, func() { h.Emit(store.EventSpeakerStopped, about, conferenceOf(row, who)) })
-		}
-	}
-	for who := range now {
-		if !before[who] {
-			c.While(who, func() { h.Emit(store.EventSpeakerStarted, about, conferenceOf(row, who)) })
-		}
-	}
-	return now
 }
 
 // Charged emits the event of a new usage record.

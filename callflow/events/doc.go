@@ -6,7 +6,8 @@
 //
 //	event.go       an event, and a reader's filter
 //	data.go        the payload of each event type
-//	conferences.go events of conferences, speakers and charges
+//	conferences.go events of conferences and charges
+//	speakers.go    events of speakers
 //	hub.go         a node's hub
 //	demand.go      whether the site has readers, which decides how long events gather
 //	failures.go    tells readers that a node has failed, and may have lost events

@@ -60,14 +60,15 @@ const (
 
 // Hub is a node's part of the event stream. Create it with New, and call Run. A nil Hub drops events.
 type Hub struct {
-	config  Config
-	cluster Cluster // nil outside a cluster
-	own     *log
-	began   time.Time
-	demand  demand
-	ends    runEnds
-	outbox  outbox
-	places  *quota.Pool[store.CustomerID] // customers' reader slots
+	config   Config
+	cluster  Cluster // nil outside a cluster
+	own      *log
+	began    time.Time
+	demand   demand
+	ends     runEnds
+	outbox   outbox
+	speaking speaking
+	places   *quota.Pool[store.CustomerID] // customers' reader slots
 	// Each event wakes all readers. They take turns, or they would fill every processor for a moment and delay the audio.
 	turns *quota.Turns[store.CustomerID]
 	open  context.Context
@@ -88,6 +89,7 @@ func New(c Config) *Hub {
 		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{},
 		turns: quota.NewTurns[store.CustomerID](quota.Limits{Running: max(runtime.NumCPU()/2, 2), RunningEach: 1, WaitingEach: MaxReaders})}
 	h.demand.renewed, h.ends.stopped = make(chan struct{}, 1), map[string]uint64{}
+	h.speaking.in = map[store.ConferenceID][]store.ParticipantID{}
 	h.demand.extend(h.began.Add(2 * renewInterval)) // other nodes' readers have not subscribed here yet
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
