@@ -442,6 +442,8 @@ func TestHeadersArePassedOn(t *testing.T) {
 		}
 		if asserted := a.header("P-Asserted-Identity"); !strings.Contains(fmt.Sprint(asserted), "verstat=TN-Validation-Passed") {
 			t.Errorf("%s: %q", to.station, asserted)
+		} else if to.station != "carrier" && !strings.HasPrefix(asserted[0], `"Eve" <`) {
+			t.Errorf("%s shows no name if it prefers P-Asserted-Identity: %q", to.station, asserted)
 		}
 		o.must(a.dialog.Hangup(o.ctx, signaling.Reason{}))
 		o.nothingLeft()

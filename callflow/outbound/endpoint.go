@@ -1,9 +1,9 @@
 package outbound
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/url"
 	"strings"
 
@@ -57,14 +57,25 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 		r.From = signaling.Party{User: call.Anonymous, Host: "anonymous.invalid"}
 	}
 	if shown.Verstat != "" {
-		asserted := fmt.Sprintf("<sip:%s;verstat=%s@%s;user=phone>", url.PathEscape(shown.Asserted), shown.Verstat, realm)
-		r.Headers = append(r.Headers, signaling.Header{Name: "P-Asserted-Identity", Value: asserted})
+		r.Headers = append(r.Headers, a.assertedCaller())
 	}
 	if a.in.forked.phone != nil { // its Contact may be long, and says nothing about the call
 		uri = uriOf(store.LocalName(a.in.forked.phone.User))
 	}
 	r.Headers = append(r.Headers, call.SIPHeaders(shown.SIPHeaders(uriOf, uri))...)
 	return r
+}
+
+// assertedCaller returns the P-Asserted-Identity for a phone, a SIP host or a PBX. It repeats the name, because many phones show this
+// header instead of From.
+func (a *attempt) assertedCaller() signaling.Header {
+	shown := a.in.shown
+	user := url.PathEscape(cmp.Or(shown.Asserted, shown.Number))
+	if shown.Verstat != "" {
+		user += ";verstat=" + shown.Verstat
+	}
+	uri := "sip:" + user + "@" + a.dialer.config.Directory.Realm + ";user=phone"
+	return signaling.Header{Name: "P-Asserted-Identity", Value: signaling.NameAddr(shown.Name, uri)}
 }
 
 func (a *attempt) endpointAnswered(ctx context.Context) {

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -128,8 +126,7 @@ func (a *attempt) pbxRequest() signaling.DialRequest {
 	case shown.Private:
 		r.Headers = append(r.Headers, signaling.Header{Name: "Privacy", Value: "id"})
 	case caller.Asserted && caller.Number == shown.Number && shown.Verstat == "": // with a verdict it has the header already
-		asserted := fmt.Sprintf("<sip:%s@%s;user=phone>", url.PathEscape(shown.Number), a.dialer.config.Directory.Realm)
-		r.Headers = append(r.Headers, signaling.Header{Name: "P-Asserted-Identity", Value: asserted})
+		r.Headers = append(r.Headers, a.assertedCaller())
 	}
 	return r
 }

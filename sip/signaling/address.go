@@ -71,6 +71,14 @@ func uriUser(u *sip.Uri) string {
 	return u.User
 }
 
+// NameAddr formats a URI and its display name, which may be empty, for a header (RFC 3261 section 25.1).
+func NameAddr(display, uri string) string {
+	if display == "" {
+		return "<" + clean(uri) + ">"
+	}
+	return quote(display) + " <" + clean(uri) + ">"
+}
+
 func quote(s string) string { return `"` + quoter.Replace(s) + `"` }
 
 var quoter = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\r", " ", "\n", " ")

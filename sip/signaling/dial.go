@@ -237,10 +237,7 @@ func partyAddr(p Party) string {
 	if p.User != "" {
 		uri = "sip:" + escapeUser(p.User) + "@" + p.Host
 	}
-	if p.Display == "" {
-		return "<" + clean(uri) + ">"
-	}
-	return quote(p.Display) + " <" + clean(uri) + ">"
+	return NameAddr(p.Display, uri)
 }
 
 // escapeUser escapes text for the user part of a URI (RFC 3261 section 25.1). Existing escapes stay.
