@@ -112,7 +112,8 @@ func TestEachVendorGetsItsFile(t *testing.T) {
 	o := newOffice(t, nil)
 	o.get(o.add(store.Yealink)+"805EC0aabbcc.cfg", 200, "#!version:1.0.0.1\n", "user_name = ann\n", "auth_name = ann~d",
 		"sip_server.1.address = acme.example\n", "proxy.1.port = 5061\n", "proxy.2.address = [2001:db8::1]\n", "number.1 = *86\n",
-		"time_zone = +1\n", "start_time = 3/5/7/2\n", "linekey.2.label = Ann\n", "linekey.3.value = *701\n", "linekey.4.type = 0\n")
+		"time_zone = +1\n", "start_time = 3/5/7/2\n", "linekey.2.label = Ann\n", "linekey.3.value = *701\n", "linekey.4.type = 0\n",
+		"\naccount.1.cid_source = 2\n")
 	o.get(o.add(store.Snom), 200, ">a.example:5061;transport=tls<", `<user_host idx="2" perm="R">acme.example<`, ">*86<",
 		">3600 03.05.07 02:00:00 10.05.07 03:00:00<", ">blf 101|**<", ">blf *701<")
 	o.get(o.add(store.Grandstream)+"/cfg000b820102ab.xml", 200, `Proxy.2.address">[2001:db8::1]:5071<`, ">STD-1DST-2,M3.5.0/2,", ">*86<",
