@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/refusal"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 // Offices stores the phone system of each customer.
@@ -186,6 +187,9 @@ func ValidateDestination(field, text string) error {
 	if len(text) > MaxDestination {
 		return refusal.Mark(invalid(field, text[:32]+"…", fmt.Sprintf("write at most %d characters", MaxDestination)),
 			"", "max-length", "max", MaxDestination)
+	}
+	if err := telephone.CheckExtensionParameter(text); err != nil {
+		return refusal.At(fmt.Errorf("%w %s: %w", ErrInvalid, field, err), FieldPath(field))
 	}
 	return cmp.Or(needed(field, text), clean(field, text))
 }

@@ -188,7 +188,7 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 		return Target{}, p.barred(name)
 	case isCode:
 		return p.feature(name, call)
-	case !number.Known() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):
+	case !number.Known() || number.Misfit() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):
 		return Target{}, unknown(name)
 	}
 	if !strings.HasPrefix(number.String(), "+") { // nothing says that it is a telephone number, unless it is a whole one

@@ -117,6 +117,8 @@ func TestResolve(t *testing.T) {
 		{origin: FromPhone, to: called("040555000"), account: "scripted", want: "service 040555000"},
 		{origin: FromPhone, to: called("112"), err: ErrEmergency},
 		{origin: FromPhone, to: called("5550000"), err: ErrUnknown},
+		{origin: FromPhone, to: called("40555000;phone-context=+49"), want: "carrier 4940555000"},
+		{origin: FromPhone, to: called("4940555000;phone-context=+44"), err: ErrUnknown},
 		{origin: FromPhone, to: called("4901"), err: ErrUnknown},
 		{origin: FromPhone, to: called("*31#040555000"), err: ErrUnknown},
 		{origin: FromPhone, to: called("eve"), err: ErrUnknown},

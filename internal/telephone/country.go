@@ -109,6 +109,19 @@ func (c Country) international(digits string) string {
 	return e164(n)
 }
 
+// withoutNationalPrefix converts digits that lack the national prefix to a number with country code, or returns "". Only a phone-context
+// of the whole country allows that: within an area, the digits may lack the area code too.
+func (c Country) withoutNationalPrefix(digits, context string) string {
+	if scope, _, _ := digitsOf(context); scope != c.code || len(digits) > maxRead || strings.ContainsAny(digits, "*#") {
+		return ""
+	}
+	n, err := phonenumbers.Parse("+"+c.code+digits, "")
+	if err != nil || !phonenumbers.IsValidNumber(n) {
+		return ""
+	}
+	return e164(n)
+}
+
 // maxRead bounds a number including its dialling prefixes. E.164 has 15 digits.
 const maxRead = 24
 

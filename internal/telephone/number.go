@@ -13,6 +13,7 @@ type Number struct {
 	dialled  string // its digits, * and #, without a plus sign; empty: it is a name
 	global   string // country code and national number; empty: not known
 	national string // national form; empty: foreign or unknown
+	misfit   bool
 }
 
 // Known reports whether it is a number rather than a name.
@@ -20,6 +21,10 @@ func (n Number) Known() bool { return n.dialled != "" }
 
 // Dialled returns its digits, * and # as they were received, or "" for a name.
 func (n Number) Dialled() string { return n.dialled }
+
+// Misfit reports whether it is a long number that the country of its phone-context does not have. Such digits must not be called: a
+// carrier would take them for an international number.
+func (n Number) Misfit() bool { return n.misfit }
 
 // Key is the same for all forms of a number.
 func (n Number) Key() string {
@@ -47,16 +52,7 @@ func (n Number) Forms() iter.Seq[string] {
 // Read reads the user part of a SIP URI, or a tel URI.
 func (c Country) Read(user string) Number {
 	n := Number{raw: user}
-	text := user
-	if strings.Contains(text, "%") {
-		if plain, err := url.PathUnescape(text); err == nil {
-			text = plain
-		}
-	}
-	if len(text) > 4 && strings.EqualFold(text[:4], "tel:") {
-		text = text[4:]
-	}
-	text, parameters, _ := strings.Cut(text, ";")
+	text, parameters := splitParameters(user)
 	digits, plus, ok := digitsOf(text)
 	switch {
 	case !ok:
@@ -65,15 +61,37 @@ func (c Country) Read(user string) Number {
 		n.national = c.within(digits)
 	default:
 		n.dialled = digits
-		if context := parameter(parameters, "phone-context"); context != "" {
+		context := parameter(parameters, "phone-context")
+		if context != "" {
 			c = c.of(context)
 		}
 		n.global = c.international(digits)
+		if n.global == "" && context != "" && c.region != "" && len(digits) > maxShortInContext {
+			n.global = c.withoutNationalPrefix(digits, context)
+			n.misfit = n.global == ""
+		}
 		if n.global != "" {
 			n.national = c.within(n.global)
 		}
 	}
 	return n
+}
+
+// maxShortInContext is the length up to which digits with a phone-context may be a short number or an extension.
+const maxShortInContext = 6
+
+// splitParameters unescapes a user part or a tel URI, and separates the number from its parameters.
+func splitParameters(text string) (number, parameters string) {
+	if strings.Contains(text, "%") {
+		if plain, err := url.PathUnescape(text); err == nil {
+			text = plain
+		}
+	}
+	if len(text) > 4 && strings.EqualFold(text[:4], "tel:") {
+		text = text[4:]
+	}
+	number, parameters, _ = strings.Cut(text, ";")
+	return number, parameters
 }
 
 // parameter is the value of one of a number's parameters.

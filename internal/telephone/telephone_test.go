@@ -34,6 +34,11 @@ func TestKeys(t *testing.T) {
 		{"", "866-555-2637;phone-context=+1", "18665552637", "+18665552637"},
 		{"", "866-555-2637;Phone-Context=+1-866", "18665552637", "+18665552637"},
 		{"", "089123456;phone-context=+49", "4989123456", "+4989123456"},
+		{"US", "tel:30-12345678;phone-context=+49", "493012345678", "+493012345678"},
+		{"DE", "tel:2079460000;phone-context=+44", "442079460000", "+442079460000"},
+		{"DE", "4989123456;phone-context=+49", "4989123456", "+4989123456"},
+		{"DE", "3012345678;phone-context=+49-89", "3012345678", "3012345678"},
+		{"DE", "116117;phone-context=+49", "116117", "116117"},
 		{"", "911;phone-context=+1", "911", "911"},
 		{"", "110;phone-context=+49", "110", "110"},
 		{"", "8665552637;phone-context=example.com", "8665552637", "8665552637"},
@@ -98,6 +103,7 @@ func TestTyped(t *testing.T) {
 		{"", "1866", "1866"},
 		{"", "089/123456", "089123456"},
 		{"DE", "089/123456", "4989123456"},
+		{"DE", "tel:30-12345678;phone-context=+49", "493012345678"},
 		{"US", "(866) 555-2637", "18665552637"},
 	} {
 		if got, err := in(t, c.country).Typed(c.text); got != c.want || err != nil {
@@ -105,18 +111,20 @@ func TestTyped(t *testing.T) {
 		}
 	}
 	for text, fix := range map[string]string{
-		"alice":                    "not a telephone number",
-		"":                         "not a telephone number",
-		"+1 866 555":               "wrong length",
-		"+999 866 555 2637":        "no such country",
-		"+1 866 555 2637 ext. 12":  "without it",
-		"+999 866 555 2637 x12":    "without it",
-		"1-800-FLOWERS ext. 12":    "without it",
-		"089 123450;ext=12":        "without it",
-		"tel:+4989123450;ext=5":    "without it",
-		"1-800-FLOWERS x12 ":       "without it",
-		"*31#18665552637":          "digits alone",
-		"18665552637'; DROP TABLE": "not a telephone number",
+		"alice":                          "not a telephone number",
+		"":                               "not a telephone number",
+		"+1 866 555":                     "wrong length",
+		"+999 866 555 2637":              "no such country",
+		"+1 866 555 2637 ext. 12":        "without it",
+		"+999 866 555 2637 x12":          "without it",
+		"1-800-FLOWERS ext. 12":          "without it",
+		"089 123450;ext=12":              "without it",
+		"tel:+4989123450;ext=5":          "without it",
+		"1-800-FLOWERS x12 ":             "without it",
+		"3012345678;phone-context=+4989": "no whole number",
+		"4989123456;phone-context=+1":    "no whole number",
+		"*31#18665552637":                "digits alone",
+		"18665552637'; DROP TABLE":       "not a telephone number",
 	} {
 		if got, err := (Country{}).Typed(text); err == nil || !strings.Contains(err.Error(), fix) {
 			t.Errorf("%q: %q, %v; want it to say %q", text, got, err, fix)

@@ -13,7 +13,7 @@ import (
 // Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS. It refuses a block or a list.
 func (c Country) Typed(text string) (string, error) {
 	if hasExtension(text) {
-		return "", refusal.Mark(fmt.Errorf("%q has an extension; write the number without it", text), "", "phone-number")
+		return "", extensionError(text)
 	}
 	if err := c.checkSingle(text); err != nil {
 		return "", err
@@ -30,6 +30,9 @@ func (c Country) Typed(text string) (string, error) {
 			"", "phone-number")
 	case strings.ContainsAny(n.Key(), "*#"):
 		return "", refusal.Mark(fmt.Errorf("%q has * or #, which no carrier sends; write the digits alone", text), "", "phone-number")
+	case n.misfit:
+		return "", refusal.Mark(
+			fmt.Errorf("%q is no whole number of the country in its phone-context; write it like +1 866 555 2637", text), "", "phone-number")
 	case n.global == "":
 		return n.dialled, nil
 	}
@@ -41,6 +44,20 @@ func (c Country) Typed(text string) (string, error) {
 				"sign out if the carrier sends it so", text), "", "phone-length")
 	}
 	return e164(whole), nil
+}
+
+// CheckExtensionParameter refuses a number with the parameter ext (RFC 3966), which a call would drop. Unlike Typed, it accepts names
+// and feature codes.
+func CheckExtensionParameter(text string) error {
+	number, parameters := splitParameters(text)
+	if _, _, isNumber := digitsOf(number); isNumber && parameter(parameters, "ext") != "" {
+		return extensionError(text)
+	}
+	return nil
+}
+
+func extensionError(text string) error {
+	return refusal.Mark(fmt.Errorf("%q has an extension; write the number without it", text), "", "phone-number")
 }
 
 // hasExtension reports whether a number ends in an extension, such as "ext. 12". The parser finds it before it looks at the country
