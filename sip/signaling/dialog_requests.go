@@ -177,8 +177,7 @@ func (uas *dialogServer) info(t *serverTx) (status int) {
 
 // acked: the ACK of our 2xx. Copies of it say nothing.
 func (uas *dialogServer) acked(r *request) {
-	d := uas.dialog
-	u := uas.unacked
+	d, u := uas.dialog, uas.unacked
 	if u == nil || r.cseq != u.cseq {
 		return
 	}
@@ -196,8 +195,9 @@ func (uas *dialogServer) acked(r *request) {
 	case u.initial && !d.establish(r.sdp):
 		d.finish(End{By: ByLocal, Cause: CauseAbandoned}, true)
 		return
+	case !u.initial: // the first INVITE does not take the lock, and an offer of ours may hold it by now
+		d.offers.release()
 	}
-	d.offers.release()
 	uas.resume()
 }
 

@@ -10,16 +10,18 @@ import (
 // race is a call that a raw peer has made. The endpoint has sent its 200, and waits for the ACK.
 type race struct {
 	*peer
-	handler *answering
-	invite  string // as it was sent
-	dialog  *Dialog
+	endpoint *Endpoint
+	handler  *answering
+	invite   string // as it was sent
+	dialog   *Dialog
 }
 
 const raceBranch = "z9hG4bKrace"
 
 func startRace(t *testing.T, offer string) *race {
 	r := &race{handler: newAnswering()}
-	r.peer = newPeer(t, address0(serve(t, Config{}, r.handler), "udp"))
+	r.endpoint = serve(t, Config{}, r.handler)
+	r.peer = newPeer(t, address0(r.endpoint, "udp"))
 	r.cseq = 1
 	r.invite = r.request("INVITE", raceBranch, 1, offer)
 	r.send(r.invite)
@@ -196,4 +198,16 @@ func TestRacesOfRFC5407(t *testing.T) {
 			c.run(startRace(t, map[bool]string{false: testOffer}[c.lateOffer]))
 		})
 	}
+}
+
+// Accept returns while the ACK is still being handled, so the call's first offer may begin before that is done.
+func TestTheFirstACKLeavesOurOfferPending(t *testing.T) {
+	t.Parallel()
+	r := startRace(t, testOffer)
+	if err := r.endpoint.dialogs.list()[0].offers.acquire(t.Context(), nil); err != nil {
+		t.Fatal(err)
+	}
+	r.confirm("")
+	r.ask("UPDATE", testOffer)
+	r.gets("UPDATE", 491)
 }
