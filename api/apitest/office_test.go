@@ -159,6 +159,7 @@ func TestForwardingAndSpeedDials(t *testing.T) {
 		{"customer", forward, `{"busy":" 4989123456 ","doNotDisturb":true}`, 200, `"always":"","busy":"+4989123456"`},
 		{"customer", forward, `{"always":"4989123456","noAnswer":"112"}`, 422, `ann cannot forward calls to \"112\": emergency`},
 		{"customer", forward, `{"always":"tel:+49-89-123456;ext=12"}`, 422, `has an extension`},
+		{"customer", forward, `{"always":"+49 89 123456; ext=12"}`, 422, `has an extension`},
 		{"reader", "GET /sip-users/ann/forwarding", "", 200, `{"always":"","busy":"+4989123456","noAnswer":"","unregistered":"","mobile":"","doNotDisturb":true}`},
 		{"customer", forward, `{"busy":""}`, 200, `"busy":"","noAnswer":"","unregistered":"","mobile":"","doNotDisturb":true`},
 		{"customer", dials, `{"speedDials":{"1":"102","2":"bob"}}`, 200, `{"1":"102","2":"bob"}`},

@@ -122,7 +122,7 @@ func (p plan) typed(text string) (Target, error) {
 	country := p.facts.Country()
 	read := country.Read(text)
 	if !read.Known() || isExtension(read) || p.Origin == FromReferral {
-		if t, err := p.user(text); err == nil {
+		if t, err := p.user(bareExtension(text, read)); err == nil {
 			return t, nil
 		}
 	}
@@ -143,6 +143,7 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	if t, err := p.ownNumber(number); !errors.Is(err, store.ErrNotFound) {
 		return t, err
 	}
+	name = bareExtension(name, number)
 	if p.Origin == FromPhone || p.Origin == FromNetwork {
 		if app, found := p.facts.Service(name); found {
 			return Target{Kind: Service, Name: name, Handler: Handler{Number: name, Application: app}}, nil
@@ -340,6 +341,15 @@ func (p plan) outside(text string, read telephone.Number) (Target, error) {
 
 func isExtension(n telephone.Number) bool {
 	return n.Known() && len(n.String()) <= maxExtension && n.String() == n.Key()
+}
+
+// bareExtension returns an extension or a short code without the scheme of a tel URI, and without parameters such as phone-context.
+// Other text stays as it is.
+func bareExtension(text string, read telephone.Number) string {
+	if isExtension(read) && strings.ContainsAny(text, ":;") {
+		return read.Dialled()
+	}
+	return text
 }
 
 func unknown(name string) error {

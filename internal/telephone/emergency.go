@@ -12,7 +12,8 @@ const longestShort = 6
 
 // Emergency reports whether a dialled number reaches an emergency service in this country or, if it is short, in any.
 func (c Country) Emergency(dialled string) bool {
-	digits, plus, ok := digitsOf(dialled)
+	number, _ := splitParameters(dialled)
+	digits, plus, ok := digitsOf(number)
 	if !ok || plus || digits == "" {
 		return false
 	}

@@ -99,7 +99,7 @@ func parameter(all, name string) string {
 	for all != "" {
 		var one string
 		one, all, _ = strings.Cut(all, ";")
-		if key, value, _ := strings.Cut(one, "="); strings.EqualFold(key, name) {
+		if key, value, _ := strings.Cut(one, "="); strings.EqualFold(strings.TrimSpace(key), name) {
 			return value
 		}
 	}

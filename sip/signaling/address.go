@@ -39,7 +39,7 @@ func (a *address) param(name string) string {
 }
 
 func (a *address) party() Party {
-	return Party{User: uriUser(&a.uri), Host: a.uri.Host, Display: a.display}
+	return Party{User: dialledUser(&a.uri), Host: a.uri.Host, Display: a.display}
 }
 
 // nameAddr is the address with its URI parameters and without those of the field.
@@ -69,6 +69,21 @@ func uriUser(u *sip.Uri) string {
 		return number
 	}
 	return u.User
+}
+
+// dialledUser is uriUser for a number that may be shown or called. A local number of a tel URI keeps a phone-context that names its
+// country, as it does in the user part of a SIP URI (RFC 3261 section 19.1.6).
+func dialledUser(u *sip.Uri) string {
+	user := uriUser(u)
+	if u.Scheme != "tel" || strings.HasPrefix(user, "+") {
+		return user
+	}
+	for p := range strings.SplitSeq(u.Raw(), ";") {
+		if strings.HasPrefix(strings.ToLower(p), "phone-context=+") {
+			return user + ";" + p
+		}
+	}
+	return user
 }
 
 // NameAddr formats a URI and its display name, which may be empty, for a header (RFC 3261 section 25.1).

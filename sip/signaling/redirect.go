@@ -75,7 +75,7 @@ func ReadContact(uri string) (Contact, error) {
 }
 
 func contactOf(a address) Contact {
-	c := Contact{URI: a.spec, User: uriUser(&a.uri), Host: destination(&a.uri), Port: a.uri.Port}
+	c := Contact{URI: a.spec, User: dialledUser(&a.uri), Host: destination(&a.uri), Port: a.uri.Port}
 	for _, p := range a.uri.UriParams {
 		if strings.EqualFold(p.K, "transport") {
 			c.Transport = strings.ToLower(p.V)

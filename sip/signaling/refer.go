@@ -61,7 +61,7 @@ func (uas *dialogServer) refer(t *serverTx) (status int, extra []Header) {
 	if !may {
 		return 403, nil
 	}
-	contact := Contact{URI: to.spec, User: uriUser(&to.uri), Host: destination(&to.uri), Replaces: replaces, Leaves: leaves}
+	contact := Contact{URI: to.spec, User: dialledUser(&to.uri), Host: destination(&to.uri), Replaces: replaces, Leaves: leaves}
 	contact.Refer = referDetails(t)
 	extra = []Header{{"Contact", d.State().LocalContact}}
 	if subscribes(t) {

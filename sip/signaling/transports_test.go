@@ -164,6 +164,19 @@ func TestWebSocket(t *testing.T) {
 	eventually(t, "a message that is too large ends the connection", func() bool { return e.Stats().Connections == 0 })
 }
 
+func TestATelURIKeepsItsCountry(t *testing.T) {
+	for uri, want := range map[string]string{
+		"tel:30-12345678;npdi;Phone-Context=+49":   "30-12345678;Phone-Context=+49",
+		"tel:+493012345678;phone-context=+49":      "+493012345678",
+		"tel:0301234560;phone-context=ims.example": "0301234560",
+	} {
+		a, err := parseAddress("<" + uri + ">")
+		if party, contact := a.party().User, contactOf(a).User; err != nil || party != want || contact != want {
+			t.Errorf("%s has the party %q and the contact %q, want %q: %v", uri, party, contact, want, err)
+		}
+	}
+}
+
 func TestAnyNameFitsAURI(t *testing.T) {
 	for name, want := range map[string]string{"+4989123;ext=1": "+4989123;ext=1", "Zoë (browser)": "Zo%C3%AB%20(browser)", "a%20b": "a%20b", `5% <"@">`: "5%25%20%3C%22%40%22%3E"} {
 		if a, err := parseAddress(partyAddr(Party{User: name, Host: "example.com"})); err != nil || a.uri.User != want {
