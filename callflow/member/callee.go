@@ -67,5 +67,28 @@ func (w *calleeWait) reclaims(m *Member) bool {
 // answerAfterCallee delays a caller's 200 until a callee at the same node can fail over. Such a callee does not wait, so that its answer
 // and its join share a Raft entry. One that joins across nodes waits for its checkpoint first.
 func (m *Member) answerAfterCallee(callee store.ParticipantID) {
-	m.call.AnswerAfter(func() store.CallID { return m.service.Origins([]store.ParticipantID{callee})[callee].Call })
+	m.call.AnswerAfter(func() store.CallID { return m.service.calleeCall(callee) })
+}
+
+// noteEntering lets calleeCall find a callee that is about to enter its bridge, until done is called. The caller may learn of the entry,
+// and answer, before the callee has added its stay.
+func (s *Service) noteEntering(callee store.ParticipantID, id store.CallID) (done func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.entering[callee] = id
+	return func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.entering, callee)
+	}
+}
+
+// calleeCall returns the call of a callee, or "" if this node does not have it.
+func (s *Service) calleeCall(callee store.ParticipantID) store.CallID {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if entry, found := s.stays[callee]; found {
+		return entry.origin.Call
+	}
+	return s.entering[callee]
 }

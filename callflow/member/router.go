@@ -246,8 +246,11 @@ func (r *router) joinLocal(ctx context.Context, where sites.Assignment, a confer
 	if err := r.authorize(ctx, a.Participant, s.Conference().SharedRow(), where, new(s.Expected())); err != nil {
 		return "authorize", err
 	}
-	if m.isCallee() && conference.SpansNodes(s) {
-		c.AwaitCommit()
+	if m.isCallee() {
+		defer m.service.noteEntering(a.Participant, c.Row.ID)()
+		if conference.SpansNodes(s) {
+			c.AwaitCommit()
+		}
 	}
 	if c.Leg.HungUp() {
 		r.void(store.CauseHangup)

@@ -102,6 +102,8 @@ type Service struct {
 	mu    sync.Mutex
 	stays map[store.ParticipantID]stayEntry
 	legs  map[store.ParticipantID]*focusLeg // the newest; a caller in a planned move has two
+	// entering has the callees that are joining a bridge at this node. See noteEntering.
+	entering map[store.ParticipantID]store.CallID
 }
 
 // stayEntry is a caller of this node with a stay, wherever its conference is.
@@ -123,6 +125,7 @@ type Origin struct {
 // New returns the ingress role of a node.
 func New(node *call.Node, c Config) *Service {
 	s := &Service{node: node, config: c, stays: map[store.ParticipantID]stayEntry{}, legs: map[store.ParticipantID]*focusLeg{}}
+	s.entering = map[store.ParticipantID]store.CallID{}
 	s.monitors.service, s.monitors.nodes = s, map[store.Place]*monitor{}
 	return s
 }
