@@ -161,7 +161,7 @@ func TestBreakoutOnThePageAndInThePortal(t *testing.T) {
 	guest.Holds("document.querySelectorAll('.tile').length === 1")
 	chooseValue(host, `[aria-label="Room of caller2"]`, "2")
 	hearsExactly(t, ctx, caller, 3, 1)
-	guest.Press("csecret\r")
+	writeChat(guest, "secret\r")
 	guest.Shows("secret")
 	guest.Click("main", "Ask for help")
 	host.Shows("Room 2: Bob (browser) asks for help.")

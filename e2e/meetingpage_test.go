@@ -137,9 +137,9 @@ func TestMeetingPageModeration(t *testing.T) {
 	activate(host, `[title="Let `+name+` speak"]`)
 	host.Hears(tone.Caller(1))
 
-	guest.Press("c" + markup + "\r")
+	writeChat(guest, markup+"\r")
 	host.Holds("document.querySelector('#show-chat .symbol').dataset.badge === '1'")
-	host.Press("cGood morning\r")
+	writeChat(host, "Good morning\r")
 	guest.Shows("Good morning")
 	host.Shows(markup, "Good morning")
 	host.Holds("!document.querySelector('#room :is(img, i)') && document.querySelector('#messages a').href === 'https://example.com/a'")

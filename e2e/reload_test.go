@@ -37,6 +37,13 @@ func joinJury(t *testing.T, ctx context.Context, n *node.Node) (ann, ben *browse
 	return ann, joinBy(browser.Speaking(t, tone.Caller(1)).NewTab(), linkTo(t, ctx, n, "Jury", "--name", "Ben"))
 }
 
+// writeChat opens the chat by its shortcut, and types. The field takes text only a moment after the page says that its user is in.
+func writeChat(b *browser.Browser, keys string) {
+	b.Press("c")
+	b.Holds("!document.querySelector('#chat-text').readOnly")
+	b.Press(keys)
+}
+
 // recordsByCaller waits for a usage record of each of some browsers, and fails if there are others.
 func recordsByCaller(t *testing.T, ctx context.Context, n *node.Node, names ...string) map[string]v1.XDR {
 	t.Helper()
@@ -93,8 +100,8 @@ func TestReloadInEachState(t *testing.T) {
 	ann.Click("main", "View")
 	ann.Click("main", "Admit")
 	ben.Shows("You are in.")
-	ann.Press("cAgenda\r")
-	ben.Press("cQuestion\rUnfinished")
+	writeChat(ann, "Agenda\r")
+	writeChat(ben, "Question\rUnfinished")
 	ben.Shows("Agenda", "Question")
 
 	ann.Reload() // the last moderator
