@@ -128,7 +128,8 @@ func (d *CarrierHealth) redirectedUser(ctx context.Context, carrier store.Carrie
 		return "", errOtherNumber
 	}
 	number, international := strings.CutPrefix(digits, "+")
-	if !international {
+	// With a phone-context, only a prefix shows that the digits begin with a country code.
+	if local := strings.Contains(strings.ToLower(user), ";phone-context="); !international && (carrier.Before != "" || !local) {
 		number, international = strings.CutPrefix(digits, carrier.Before)
 	}
 	if !international || number == "" || strings.Trim(number, "0123456789") != "" {

@@ -126,6 +126,23 @@ func TestRedirectsThatAreRefused(t *testing.T) {
 	}
 }
 
+func TestALocalNumberIsNotRedirectedAbroad(t *testing.T) {
+	carrier := exampleCarrier(store.CarrierSIP{Redirects: store.RedirectsAnyNumber})
+	carrier.Before = ""
+	c := Call{To: "4955", MayCall: func(_ context.Context, number string) (store.Account, error) {
+		return store.Account{}, errors.New("asked for +" + number)
+	}}
+	for user, want := range map[string]string{
+		"2079460000":                             "asked for +2079460000",
+		"2079460000;Phone-Context=+44":           "not an international number",
+		"2079460000;phone-context=example.co.uk": "not an international number",
+	} {
+		if _, err := new(CarrierHealth).redirectedUser(t.Context(), carrier, c, user); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", user, err, want)
+		}
+	}
+}
+
 func TestContactsOfRedirectsAreTriedInOrder(t *testing.T) {
 	contacts := moved("<sip:c.example.org>;q=0.1", "<sip:a.example.org>", "<sip:b.example.org>;q=0.5")
 	try, phone := redirected(t, store.RedirectsSameNumber, contacts, signaling.ErrTimeout, &signaling.StatusError{Status: 486})

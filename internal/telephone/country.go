@@ -60,13 +60,10 @@ func dialledAbroad(plans *phonenumbers.PhoneMetadataCollection, region string) (
 }
 
 // of returns the country of a phone-context. A context is no prefix, but the scope in which the number is valid (RFC 3966 section 5.1.5).
-// A domain has its own numbering plan.
+// A domain names no country. Phones add theirs to the digits as the user has dialled them, so this country applies.
 func (c Country) of(context string) Country {
-	digits, plus, ok := digitsOf(context)
-	if !ok || !plus {
-		return Country{}
-	}
-	if c.code != "" && strings.HasPrefix(digits, c.code) {
+	digits, plus, _ := digitsOf(context)
+	if !plus || c.code != "" && strings.HasPrefix(digits, c.code) {
 		return c
 	}
 	for n := 1; n <= min(3, len(digits)); n++ { // no country code is a prefix of another
@@ -112,7 +109,7 @@ func (c Country) international(digits string) string {
 // withoutNationalPrefix converts digits that lack the national prefix to a number with country code, or returns "". Only a phone-context
 // of the whole country allows that: within an area, the digits may lack the area code too.
 func (c Country) withoutNationalPrefix(digits, context string) string {
-	if scope, _, _ := digitsOf(context); scope != c.code || len(digits) > maxRead || strings.ContainsAny(digits, "*#") {
+	if scope, plus, _ := digitsOf(context); !plus || scope != c.code || len(digits) > maxRead || strings.ContainsAny(digits, "*#") {
 		return ""
 	}
 	n, err := phonenumbers.Parse("+"+c.code+digits, "")

@@ -22,7 +22,7 @@ func (n Number) Known() bool { return n.dialled != "" }
 // Dialled returns its digits, * and # as they were received, or "" for a name.
 func (n Number) Dialled() string { return n.dialled }
 
-// Misfit reports whether it is a long number that the country of its phone-context does not have. Such digits must not be called: a
+// Misfit reports whether it is a long local number whose phone-context does not make it a whole one. Such digits must not be called: a
 // carrier would take them for an international number.
 func (n Number) Misfit() bool { return n.misfit }
 
@@ -66,7 +66,7 @@ func (c Country) Read(user string) Number {
 			c = c.of(context)
 		}
 		n.global = c.international(digits)
-		if n.global == "" && context != "" && c.region != "" && len(digits) > maxShortInContext {
+		if n.global == "" && context != "" && len(digits) > maxShortInContext {
 			n.global = c.withoutNationalPrefix(digits, context)
 			n.misfit = n.global == ""
 		}

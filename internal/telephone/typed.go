@@ -30,9 +30,9 @@ func (c Country) Typed(text string) (string, error) {
 			"", "phone-number")
 	case strings.ContainsAny(n.Key(), "*#"):
 		return "", refusal.Mark(fmt.Errorf("%q has * or #, which no carrier sends; write the digits alone", text), "", "phone-number")
-	case n.global == "" && len(n.dialled) > maxShortInContext && hasContext(text):
+	case n.misfit:
 		return "", refusal.Mark(
-			fmt.Errorf("%q is no whole number of a country that its phone-context names; write it like +1 866 555 2637", text),
+			fmt.Errorf("%q is no whole number within its phone-context; write it like +1 866 555 2637", text),
 			"", "phone-number")
 	case n.global == "":
 		return n.dialled, nil
@@ -45,11 +45,6 @@ func (c Country) Typed(text string) (string, error) {
 				"sign out if the carrier sends it so", text), "", "phone-length")
 	}
 	return e164(whole), nil
-}
-
-func hasContext(text string) bool {
-	_, parameters := splitParameters(text)
-	return parameter(parameters, "phone-context") != ""
 }
 
 // CheckExtensionParameter refuses a number with the parameter ext (RFC 3966), which a call would drop. Unlike Typed, it accepts names

@@ -39,7 +39,7 @@ func (a *address) param(name string) string {
 }
 
 func (a *address) party() Party {
-	return Party{User: dialledUser(&a.uri), Host: a.uri.Host, Display: a.display}
+	return Party{User: shownUser(&a.uri), Host: a.uri.Host, Display: a.display}
 }
 
 // nameAddr is the address with its URI parameters and without those of the field.
@@ -71,15 +71,21 @@ func uriUser(u *sip.Uri) string {
 	return u.User
 }
 
-// dialledUser is uriUser for a number that may be shown or called. A local number of a tel URI keeps a phone-context that names its
-// country, as it does in the user part of a SIP URI (RFC 3261 section 19.1.6).
-func dialledUser(u *sip.Uri) string {
+// dialledUser is uriUser for a number that may be called. A local number of a tel URI keeps its phone-context, as it does in the user
+// part of a SIP URI (RFC 3261 section 19.1.6).
+func dialledUser(u *sip.Uri) string { return userWithParameter(u, "phone-context=") }
+
+// shownUser is uriUser for a number that may be shown. Only a phone-context that names a country changes how that number is read.
+func shownUser(u *sip.Uri) string { return userWithParameter(u, "phone-context=+") }
+
+// userWithParameter is uriUser, followed by the parameter of a local tel URI that begins with prefix.
+func userWithParameter(u *sip.Uri, prefix string) string {
 	user := uriUser(u)
 	if u.Scheme != "tel" || strings.HasPrefix(user, "+") {
 		return user
 	}
 	for p := range strings.SplitSeq(u.Raw(), ";") {
-		if strings.HasPrefix(strings.ToLower(p), "phone-context=+") {
+		if strings.HasPrefix(strings.ToLower(p), prefix) {
 			return user + ";" + p
 		}
 	}

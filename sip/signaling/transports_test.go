@@ -164,15 +164,15 @@ func TestWebSocket(t *testing.T) {
 	eventually(t, "a message that is too large ends the connection", func() bool { return e.Stats().Connections == 0 })
 }
 
-func TestATelURIKeepsItsCountry(t *testing.T) {
-	for uri, want := range map[string]string{
-		"tel:30-12345678;npdi;Phone-Context=+49":   "30-12345678;Phone-Context=+49",
-		"tel:+493012345678;phone-context=+49":      "+493012345678",
-		"tel:0301234560;phone-context=ims.example": "0301234560",
+func TestATelURIKeepsItsContext(t *testing.T) {
+	for _, c := range []struct{ uri, party, contact string }{
+		{"tel:30-12345678;npdi;Phone-Context=+49", "30-12345678;Phone-Context=+49", "30-12345678;Phone-Context=+49"},
+		{"tel:+493012345678;phone-context=+49", "+493012345678", "+493012345678"},
+		{"tel:0301234560;phone-context=ims.example", "0301234560", "0301234560;phone-context=ims.example"},
 	} {
-		a, err := parseAddress("<" + uri + ">")
-		if party, contact := a.party().User, contactOf(a).User; err != nil || party != want || contact != want {
-			t.Errorf("%s has the party %q and the contact %q, want %q: %v", uri, party, contact, want, err)
+		a, err := parseAddress("<" + c.uri + ">")
+		if party, contact := a.party().User, contactOf(a).User; err != nil || party != c.party || contact != c.contact {
+			t.Errorf("%s has the party %q and the contact %q, want %q and %q: %v", c.uri, party, contact, c.party, c.contact, err)
 		}
 	}
 }
