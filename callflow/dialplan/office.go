@@ -3,6 +3,7 @@ package dialplan
 import (
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -59,6 +60,18 @@ func (p plan) code(text string) (call store.FeatureCall, custom, found bool) {
 	call, found = settings.Match(text)
 	_, custom = settings.Code(call.Feature)
 	return call, custom, found
+}
+
+// inContext gives the destination after a feature's code the phone-context of the whole dial string, and drops a # that ends it.
+func inContext(call store.FeatureCall, dialled telephone.Number) store.FeatureCall {
+	if c, _ := call.Feature.Describe(); call.Feature != store.FeatureHideNumber && c.Application != store.ApplicationForwarding {
+		return call
+	}
+	digits := strings.TrimSuffix(call.Argument, "#")
+	if local := dialled.InContext(digits); local != digits {
+		call.Argument = local
+	}
+	return call
 }
 
 // feature resolves a feature that was dialled as name.

@@ -35,6 +35,9 @@ func (o acmeOffice) LastDialled(store.SIPUser) string { return o.last }
 
 func TestResolveInAnOffice(t *testing.T) {
 	called := func(name string) Destination { return Called(name, catalogue{}.Country().Read(name)) }
+	tel := func(name, context string) Destination {
+		return Called(name, catalogue{}.Country().Read("tel:"+name+";phone-context="+context))
+	}
 	for _, c := range []struct {
 		origin   Origin
 		to       Destination
@@ -90,6 +93,13 @@ func TestResolveInAnOffice(t *testing.T) {
 
 		{origin: FromPhone, to: called("*67040555000"), want: "carrier 4940555000"},
 		{origin: FromPhone, to: called("*67040555000"), barred: true, err: rights.ErrCallsOut},
+		{origin: FromPhone, to: tel("*6740555000", "+49"), want: "carrier 4940555000"},
+		{origin: FromPhone, to: called("*6740555000;phone-context=+49"), want: "carrier 4940555000"},
+		{origin: FromPhone, to: tel("*672079460000", "example.co.uk"), err: ErrUnknown},
+		{origin: FromPhone, to: tel("*67102", "pbx.example"), want: "user bob"},
+		{origin: FromPhone, to: tel("*722079460000#", "+44"), want: "forward-always 2079460000;phone-context=+44"},
+		{origin: FromPhone, to: tel("*721234", "+44"), want: "forward-always 1234"},
+		{origin: FromPhone, to: called("**1234567;phone-context=pbx.example"), want: "pickup 1234567"},
 		{origin: FromPhone, to: called("*67*66"), last: "*67102", want: "user bob"},
 		{origin: FromPhone, to: called("*66"), last: "*67*66", err: ErrUnknown},
 		{origin: FromPhone, to: called("*67*80102"), err: ErrUnknown},

@@ -188,7 +188,7 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	case p.facts.Country().Emergency(name):
 		return Target{}, p.barred(name)
 	case isCode:
-		return p.feature(name, call)
+		return p.feature(name, inContext(call, number))
 	case !number.Known() || number.Misfit() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):
 		return Target{}, unknown(name)
 	}
@@ -343,10 +343,10 @@ func isExtension(n telephone.Number) bool {
 	return n.Known() && len(n.String()) <= maxExtension && n.String() == n.Key()
 }
 
-// bareExtension returns an extension or a short code without the scheme of a tel URI, and without parameters such as phone-context.
+// bareExtension returns an extension or a feature code without the scheme of a tel URI, and without parameters such as phone-context.
 // Other text stays as it is.
 func bareExtension(text string, read telephone.Number) string {
-	if isExtension(read) && strings.ContainsAny(text, ":;") {
+	if (isExtension(read) || strings.ContainsAny(read.Dialled(), "*#")) && strings.ContainsAny(text, ":;") {
 		return read.Dialled()
 	}
 	return text

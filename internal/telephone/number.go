@@ -26,6 +26,16 @@ func (n Number) Dialled() string { return n.dialled }
 // carrier would take them for an international number.
 func (n Number) Misfit() bool { return n.misfit }
 
+// InContext returns digits that were dialled as a part of n, such as a number after a feature code, with the phone-context of n. Short
+// digits need none.
+func (n Number) InContext(digits string) string {
+	_, parameters := splitParameters(n.raw)
+	if context, local := parameter(parameters, contextParameter); local && n.Known() && len(digits) > maxShortInContext {
+		return digits + ";" + contextParameter + "=" + context
+	}
+	return digits
+}
+
 // Key is the same for all forms of a number.
 func (n Number) Key() string {
 	return cmp.Or(n.global, n.dialled, n.raw)
@@ -61,12 +71,12 @@ func (c Country) Read(user string) Number {
 		n.national = c.within(digits)
 	default:
 		n.dialled = digits
-		context := parameter(parameters, "phone-context")
-		if context != "" {
+		context, local := parameter(parameters, contextParameter)
+		if local {
 			c = c.of(context)
 		}
 		n.global = c.international(digits)
-		if n.global == "" && context != "" && len(digits) > maxShortInContext {
+		if n.global == "" && local && len(digits) > maxShortInContext {
 			n.global = c.withoutNationalPrefix(digits, context)
 			n.misfit = n.global == ""
 		}
@@ -77,8 +87,11 @@ func (c Country) Read(user string) Number {
 	return n
 }
 
-// maxShortInContext is the length up to which digits with a phone-context may be a short number or an extension.
-const maxShortInContext = 6
+const (
+	contextParameter = "phone-context"
+	// maxShortInContext is the length up to which digits with a phone-context may be a short number or an extension.
+	maxShortInContext = 6
+)
 
 // splitParameters unescapes a user part or a tel URI, and separates the number from its parameters.
 func splitParameters(text string) (number, parameters string) {
@@ -95,15 +108,15 @@ func splitParameters(text string) (number, parameters string) {
 }
 
 // parameter is the value of one of a number's parameters.
-func parameter(all, name string) string {
+func parameter(all, name string) (value string, found bool) {
 	for all != "" {
 		var one string
 		one, all, _ = strings.Cut(all, ";")
 		if key, value, _ := strings.Cut(one, "="); strings.EqualFold(strings.TrimSpace(key), name) {
-			return value
+			return value, true
 		}
 	}
-	return ""
+	return "", false
 }
 
 // digitsOf returns a text's digits, * and #, and whether a plus sign precedes them. ok is false if it is not a number. It does not

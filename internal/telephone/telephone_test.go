@@ -128,6 +128,7 @@ func TestTyped(t *testing.T) {
 		"3012345678;phone-context=+4989": "no whole number",
 		"4989123456;phone-context=+1":    "no whole number",
 		"3012345678;phone-context=a.b":   "no whole number",
+		"3012345678;phone-context=":      "no whole number",
 		"*31#18665552637":                "digits alone",
 		"18665552637'; DROP TABLE":       "not a telephone number",
 	} {

@@ -51,7 +51,8 @@ func (c Country) Typed(text string) (string, error) {
 // and feature codes.
 func CheckExtensionParameter(text string) error {
 	number, parameters := splitParameters(text)
-	if _, _, isNumber := digitsOf(number); isNumber && parameter(parameters, "ext") != "" {
+	extension, _ := parameter(parameters, "ext")
+	if _, _, isNumber := digitsOf(number); isNumber && extension != "" {
 		return extensionError(text)
 	}
 	return nil
