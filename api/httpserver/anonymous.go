@@ -21,6 +21,7 @@ const maxAnonymous = 512
 type Connections struct {
 	limit      int
 	keepAlives *keepAlives
+	unused     sync.Map // the set of net.Conn that have not had a request yet
 
 	mu    sync.Mutex
 	order list.List // of anonymous, the longest idle first
@@ -51,13 +52,24 @@ func (s *Connections) watch(srv *http.Server, proxies forwarded.Proxies) {
 		return context.WithValue(ctx, connectionKey{}, c)
 	}
 	srv.ConnState = func(c net.Conn, state http.ConnState) {
+		s.unused.Delete(c)
 		switch state {
+		case http.StateNew:
+			s.unused.Store(c, nil)
 		case http.StateIdle:
 			s.touch(c)
 		case http.StateClosed, http.StateHijacked:
 			s.leave(c)
 			s.keepAlives.closed(c)
 		}
+	}
+	srv.RegisterOnShutdown(s.closeUnused)
+}
+
+// closeUnused closes the connections that clients have opened in advance, as browsers do. A shutdown would wait for them.
+func (s *Connections) closeUnused() {
+	for c := range s.unused.Range {
+		abort(c.(net.Conn))
 	}
 }
 

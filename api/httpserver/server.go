@@ -50,16 +50,23 @@ func (s Server) Run(ctx context.Context, listener net.Listener) error {
 		serve = func(l net.Listener) error { return srv.ServeTLS(l, "", "") }
 	}
 	stopped := make(chan error, 1)
-	stop := context.AfterFunc(ctx, func() {
-		within, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
-		defer cancel()
-		stopped <- srv.Shutdown(within)
-	})
+	stop := context.AfterFunc(ctx, func() { stopped <- s.shutDown(srv) })
 	defer stop()
 	if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
 	return <-stopped
+}
+
+// shutDown waits for running requests, and aborts those that take too long. A slow client is no failure of the node.
+func (s Server) shutDown(srv *http.Server) error {
+	within, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
+	defer cancel()
+	if err := srv.Shutdown(within); !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	s.Logger.Warn("aborting the HTTP requests that are still running", "after", shutdownTimeout)
+	return srv.Close()
 }
 
 // serve gives the handler a request with the address and the scheme of its client.

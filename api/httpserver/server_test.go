@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
+	"strings"
 	"testing"
 
 	"github.com/hashicorp/go-hclog"
@@ -53,4 +55,62 @@ func TestConnectionsCountForAProxysClients(t *testing.T) {
 	}
 	ask(guest, "192.0.2.7", http.StatusOK)
 	ask(guest, "unknown", http.StatusBadRequest)
+}
+
+// A stop closes a connection without a request at once, lets a request finish, and aborts one that never would.
+func TestShutdown(t *testing.T) {
+	for name, c := range map[string]struct{ http2, endless bool }{"HTTP1": {}, "HTTP2": {http2: true}, "endless": {endless: true}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			certified := httptest.NewUnstartedServer(nil) // only for its certificate, and a client that trusts it
+			certified.EnableHTTP2 = c.http2
+			certified.StartTLS()
+			defer certified.Close()
+			listener, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			var log strings.Builder
+			running, finish := make(chan struct{}), make(chan struct{})
+			server := Server{Connections: NewConnections(), TLS: certified.TLS.Clone(), Logger: hclog.New(&hclog.LoggerOptions{Output: &log}),
+				Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+					close(running)
+					select {
+					case <-finish:
+					case <-r.Context().Done():
+					}
+				})}
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			stopped, answered := make(chan error, 1), make(chan error, 1)
+			go func() { stopped <- server.Run(ctx, listener) }()
+			unused, err := net.Dial("tcp", listener.Addr().String())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer unused.Close()
+			go func() {
+				res, err := certified.Client().Get("https://" + listener.Addr().String())
+				if err == nil {
+					err = res.Body.Close()
+				}
+				answered <- err
+			}()
+
+			<-running
+			stop()
+			if _, err := unused.Read(make([]byte, 1)); err == nil {
+				t.Error("the unused connection was not closed")
+			}
+			if !c.endless {
+				close(finish)
+			}
+			if err := <-answered; (err != nil) != c.endless {
+				t.Errorf("the request: %v", err)
+			}
+			if err := <-stopped; err != nil || strings.Contains(log.String(), "aborting") != c.endless {
+				t.Errorf("the server stopped with %v, and logged %q", err, log.String())
+			}
+		})
+	}
 }
