@@ -114,6 +114,7 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 		if o.survives == nil || o.survives(s.kind, b.serviceAddresses) {
 			survivors = append(survivors, s)
 		} else {
+			s.ended = caused // the newest call may have been heard too briefly to be told from music
 			lost = append(lost, s)
 		}
 	}
