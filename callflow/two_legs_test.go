@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -223,6 +224,46 @@ func TestBridgeOutlivesTheStopOfItsFocus(t *testing.T) {
 	caller.hears(tone.Caller(1), true)
 	callee.hears(tone.Caller(0), true)
 	caller.hangUp(t.Context())
+	p.nothingLeft()
+}
+
+// The party that is back first hangs up before it learns that the other one is missing.
+func TestHangUpWhileTheOtherPartyRejoins(t *testing.T) {
+	t.Parallel()
+	p, first, second := forwarding(t, nil, false)
+	var dials, joins atomic.Int64
+	firstBack, releaseFirst := context.WithCancel(t.Context())
+	secondBack, releaseSecond := context.WithCancel(t.Context())
+	p.joined = func() {
+		if joins.Add(1) == 3 { // both parties have joined the old focus
+			<-firstBack.Done()
+		}
+	}
+	p.held = func() {
+		if dials.Add(1) == 4 {
+			<-secondBack.Done()
+		}
+	}
+	answered := first.earlyCall(t.Context(), accountNumber)
+	<-second.rang
+	p.eventually("the caller has joined", func() bool { return joins.Load() == 1 })
+	caller := p.leg("a").participant
+	second.lift()
+	p.must(<-answered)
+	first.hears(tone.Caller(1), true)
+
+	p.focus.Store(&store.Place{Site: "here", Node: "c"})
+	p.nodes["b"].engine.Focus.Shutdown()
+	p.eventually("one party is back", func() bool { return dials.Load() >= 4 && joins.Load() >= 3 })
+	if _, seat := p.nodes["c"].engine.Focus.Participant(caller); seat == nil {
+		first = second
+	}
+	bridge := p.nodes["c"].host.Conferences()[0]
+	first.hangUp(t.Context())
+	p.learnsOfHangup("a")
+	releaseFirst()
+	p.eventually("that party has left", func() bool { return bridge.Seats() < 2 })
+	releaseSecond()
 	p.nothingLeft()
 }
 

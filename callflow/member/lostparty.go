@@ -18,7 +18,7 @@ const (
 )
 
 // verifyEnd is for a party that ends its bridge. The focus or the other party's node may have failed too recently for an outage to
-// show. That party would then fail over, and wait for this one.
+// show. That party would then fail over, and wait for this one. Just after an outage, it may also be on its way back still.
 func (o *outage) verifyEnd() {
 	m, s := o.member, o.member.service
 	if s.config.Foci == nil || !m.Joined() || !m.State().Connected || o.lasts() || m.route.where.Kind != store.KindMain {
@@ -30,15 +30,31 @@ func (o *outage) verifyEnd() {
 	nodes := slices.DeleteFunc(slices.Compact([]store.Place{m.route.where.Focus, m.Identity.Peer().Node}), func(node store.Place) bool {
 		return node == s.node.Place || node == store.Place{}
 	})
-	if len(nodes) == 0 {
-		return
-	}
 	party := lostParty{room: *m.room, id: m.route.participant, since: m.call.Now()}
-	s.node.Tasks.Go("lost party", func() {
-		if slices.ContainsFunc(nodes, func(node store.Place) bool { return !s.ping(node) }) {
-			s.reportLostParty(party)
-		}
-	})
+	switch {
+	case !o.since.IsZero():
+		s.node.Tasks.Go("lost party", func() {
+			if s.pause() { // a party that is back gets the hang-up first, with its true cause
+				s.reportLostParty(party)
+			}
+		})
+	case len(nodes) > 0:
+		s.node.Tasks.Go("lost party", func() {
+			if slices.ContainsFunc(nodes, func(node store.Place) bool { return !s.ping(node) }) {
+				s.reportLostParty(party)
+			}
+		})
+	}
+}
+
+// pause waits for lostPartyPause. It returns false if the node stops meanwhile.
+func (s *Service) pause() bool {
+	select {
+	case <-s.node.Clock.After(lostPartyPause):
+		return true
+	case <-s.node.Tasks.Closing():
+		return false
+	}
 }
 
 // forwardEnd is for a call that has been handed over. Its bridge may have ended while the offer held the call's turn. The call would then
@@ -107,9 +123,7 @@ func (s *Service) reportLostParty(party lostParty) {
 			over = where
 			continue
 		}
-		select {
-		case <-s.node.Clock.After(lostPartyPause):
-		case <-s.node.Tasks.Closing():
+		if !s.pause() {
 			return
 		}
 	}
