@@ -188,8 +188,11 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	case p.facts.Country().Emergency(name):
 		return Target{}, p.barred(name)
 	case isCode:
-		return p.feature(name, inContext(call, number))
-	case !number.Known() || number.Misfit() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):
+		if call = inContext(call, number); p.checkDomain(p.facts.Country().Read(call.Argument)) != nil {
+			return Target{}, unknown(name)
+		}
+		return p.feature(name, call)
+	case !number.Known() || number.Misfit() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"), p.checkDomain(number) != nil:
 		return Target{}, unknown(name)
 	}
 	if !strings.HasPrefix(number.String(), "+") { // nothing says that it is a telephone number, unless it is a whole one
@@ -319,6 +322,9 @@ func (p plan) outside(text string, read telephone.Number) (Target, error) {
 	number, err := country.Typed(text)
 	if err != nil {
 		return Target{}, fmt.Errorf("%w: %w", store.ErrInvalid, err)
+	}
+	if err := p.checkDomain(read); err != nil {
+		return Target{}, err
 	}
 	// A carrier takes the digits as an international number. Letters, a stray zero or a missing plus sign may have hidden one of ours.
 	if sent := country.Read("+" + number); sent.String() != read.String() {

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -12,14 +14,10 @@ import (
 func HomeLocal(s *store.IMSSession) (dialled string, is bool) {
 	_, address, _ := strings.Cut(s.RequestURI, ":")
 	user, _, _ := strings.Cut(address, "@")
-	dialled, parameters, _ := strings.Cut(user, ";")
-	for parameter := range strings.SplitSeq(strings.ToLower(parameters), ";") {
-		context, found := strings.CutPrefix(parameter, "phone-context=")
-		// A served user that is a tel URI has no domain to compare with.
-		if found && (s.Domain == "" && !strings.HasPrefix(context, "+") || strings.HasSuffix("."+context, "."+strings.ToLower(s.Domain))) {
-			dialled, err := url.PathUnescape(dialled)
-			return dialled, err == nil
-		}
+	if domain, has := (telephone.Country{}).Read(user).Domain(); !has || !dialplan.IsHomeDomain(s, domain) {
+		return "", false
 	}
-	return "", false
+	dialled, _, _ = strings.Cut(user, ";")
+	dialled, err := url.PathUnescape(dialled)
+	return dialled, err == nil
 }

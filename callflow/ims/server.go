@@ -75,6 +75,9 @@ func (s Server) Admit(ctx context.Context, c *call.Call, in *signaling.Invite) *
 	session.Domain, session.Terminating = strings.Clone(served.Host), served.SessionCase == "term"
 	if called := c.Node.Called(in); called.Known() {
 		session.Called = called.Key()
+		if _, local := called.Domain(); local { // the S-CSCF needs the whole number back
+			session.Called = called.Dialled()
+		}
 	}
 	name, _, _ := strings.Cut(served.User, ";")
 	name, _ = url.PathUnescape(name) // a malformed name is empty, and so not found

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -129,7 +130,7 @@ func (d *CarrierHealth) redirectedUser(ctx context.Context, carrier store.Carrie
 	}
 	number, international := strings.CutPrefix(digits, "+")
 	// With a phone-context, only a prefix shows that the digits begin with a country code.
-	if local := strings.Contains(strings.ToLower(user), ";phone-context="); !international && (carrier.Before != "" || !local) {
+	if _, local := telephone.ContextOf(user); !international && (carrier.Before != "" || !local) {
 		number, international = strings.CutPrefix(digits, carrier.Before)
 	}
 	if !international || number == "" || strings.Trim(number, "0123456789") != "" {

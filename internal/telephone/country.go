@@ -60,7 +60,8 @@ func dialledAbroad(plans *phonenumbers.PhoneMetadataCollection, region string) (
 }
 
 // of returns the country of a phone-context. A context is no prefix, but the scope in which the number is valid (RFC 3966 section 5.1.5).
-// A domain names no country. Phones add theirs to the digits as the user has dialled them, so this country applies.
+// A domain names no country. Phones add theirs to the digits as the user has dialled them, so this country applies. Whoever calls the
+// number must check that the domain is one of ours (Number.Domain).
 func (c Country) of(context string) Country {
 	digits, plus, _ := digitsOf(context)
 	if !plus || c.code != "" && strings.HasPrefix(digits, c.code) {

@@ -26,11 +26,25 @@ func (n Number) Dialled() string { return n.dialled }
 // carrier would take them for an international number.
 func (n Number) Misfit() bool { return n.misfit }
 
+// Domain returns its phone-context, if that is a domain rather than the prefix of a number.
+func (n Number) Domain() (domain string, has bool) {
+	context, local := ContextOf(n.raw)
+	if _, plus, _ := digitsOf(context); !local || plus {
+		return "", false
+	}
+	return context, true
+}
+
+// ContextOf returns the phone-context of a user part or a tel URI. A number that has one is local (RFC 3966 section 5.1.5).
+func ContextOf(text string) (context string, local bool) {
+	_, parameters := splitParameters(text)
+	return parameter(parameters, contextParameter)
+}
+
 // InContext returns digits that were dialled as a part of n, such as a number after a feature code, with the phone-context of n. Short
 // digits need none.
 func (n Number) InContext(digits string) string {
-	_, parameters := splitParameters(n.raw)
-	if context, local := parameter(parameters, contextParameter); local && n.Known() && len(digits) > maxShortInContext {
+	if context, local := ContextOf(n.raw); local && n.Known() && len(digits) > maxShortInContext {
 		return digits + ";" + contextParameter + "=" + context
 	}
 	return digits
