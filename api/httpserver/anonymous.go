@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/netip"
 	"sync"
+	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/internal/quota"
@@ -22,6 +23,7 @@ type Connections struct {
 	limit      int
 	keepAlives *keepAlives
 	unused     sync.Map // the set of net.Conn that have not had a request yet
+	stopping   atomic.Bool
 
 	mu    sync.Mutex
 	order list.List // of anonymous, the longest idle first
@@ -56,6 +58,9 @@ func (s *Connections) watch(srv *http.Server, proxies forwarded.Proxies) {
 		switch state {
 		case http.StateNew:
 			s.unused.Store(c, nil)
+			if s.stopping.Load() { // it was accepted just before the listener closed
+				abort(c)
+			}
 		case http.StateIdle:
 			s.touch(c)
 		case http.StateClosed, http.StateHijacked:
@@ -68,6 +73,7 @@ func (s *Connections) watch(srv *http.Server, proxies forwarded.Proxies) {
 
 // closeUnused closes the connections that clients have opened in advance, as browsers do. A shutdown would wait for them.
 func (s *Connections) closeUnused() {
+	s.stopping.Store(true)
 	for c := range s.unused.Range {
 		abort(c.(net.Conn))
 	}

@@ -4,12 +4,14 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -113,4 +115,51 @@ func TestShutdown(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lateListener hands out its connection only when the shutdown has begun.
+type lateListener struct {
+	net.Listener
+	accepted chan<- struct{}
+	shutdown <-chan struct{}
+}
+
+func (l lateListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err == nil {
+		close(l.accepted)
+		<-l.shutdown
+	}
+	return c, err
+}
+
+func TestShutdownClosesAConnectionThatWasJustAccepted(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	connections, srv := NewConnections(), &http.Server{}
+	connections.watch(srv, nil)
+	accepted, shutdown, served := make(chan struct{}), make(chan struct{}), make(chan error, 1)
+	go func() { served <- srv.Serve(lateListener{listener, accepted, shutdown}) }()
+	unused, err := net.Dial("tcp", listener.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unused.Close()
+
+	<-accepted
+	connections.closeUnused()
+	close(shutdown)
+	if err := unused.SetReadDeadline(time.Now().Add(30 * time.Second)); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := unused.Read(make([]byte, 1)); err != io.EOF {
+		t.Errorf("reading from the unused connection: %v", err)
+	}
+	if err := srv.Close(); err != nil {
+		t.Error(err)
+	}
+	<-served
 }
