@@ -8,7 +8,9 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 )
 
 // The other party would pay until the offer has timed out.
@@ -59,4 +61,31 @@ func TestTheOtherPartyHangsUpDuringAHandover(t *testing.T) {
 		t.Errorf("the caller has waited %v for the other party", waited)
 	}
 	f.nothingLeft()
+}
+
+// The endpoint has accepted the new node, but its BYE goes to the old one, which has not let the call go yet.
+func TestAByeAtTheOldNodeEndsACallThatHasMoved(t *testing.T) {
+	t.Parallel()
+	var p *pair
+	p = newPair(t, 100*money.Unit, nodeSetting{node: "a", applySIP: func(c *signaling.Config) {
+		c.Elsewhere = func(_ context.Context, r signaling.StrayRequest) bool { return p.nodes["c"].sip.Strays.Serve(r) }
+	}})
+	caller := p.handset(0, 0)
+	caller.call(t.Context(), 0, "a")
+	caller.press(testCode + "#")
+	p.eventually("the checkpoint has the stay", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
+	c := p.findCall("a", func(*call.Call) bool { return true })
+	p.site.offer.Store(new(func(ctx context.Context) error {
+		p.takeAll(ctx, "c")
+		p.entered("c", 1)
+		d := c.Leg.Dialog().State()
+		p.nodes["a"].sip.Strays.Serve(signaling.StrayRequest{Method: "BYE", CallID: d.CallID, LocalTag: d.LocalTag, RemoteTag: d.RemoteTag})
+		return nil
+	}))
+	c.Do(c.Failover.Shed)
+	p.nothingLeft()
+	p.eventually("the call has its record", func() bool { return len(p.xdrs()) == 1 })
+	if x := p.xdrs()[0]; x.Cause != store.CauseHangup || x.Provisional || x.Ingress.Node != "c" {
+		t.Errorf("%+v", x)
+	}
 }

@@ -166,7 +166,7 @@ func (p *pair) start(name string, prompts *prompt.Library, settings []nodeSettin
 		}},
 	}
 	for _, s := range settings {
-		if s.node == name {
+		if s.node == name && s.apply != nil {
 			s.apply(&config)
 		}
 	}
@@ -174,7 +174,16 @@ func (p *pair) start(name string, prompts *prompt.Library, settings []nodeSettin
 	n.register(p.store)
 	p.must(n.registerUserSettings(p.store))
 	addr := loopback.Address(loopback.Ports(p, 2))
-	n.sip, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe, Logger: logger, Clock: clock}, n.engine)
+	listening := signaling.Config{
+		Listen: []signaling.ListenAddr{{Network: "udp", Addr: addr}, {Network: "tcp", Addr: addr}}, Observe: messages.Observe,
+		Logger: logger, Clock: clock,
+	}
+	for _, s := range settings {
+		if s.node == name && s.applySIP != nil {
+			s.applySIP(&listening)
+		}
+	}
+	n.sip, err = signaling.Listen(listening, n.engine)
 	p.must(err)
 	n.engine.Registrar.Endpoint = n.sip
 	p.run(n.registerQueues().Run, n.media.Run, bill.Run, n.host.Run, n.engine.Run, n.sip.Run, p.notifierOf(n).Run)

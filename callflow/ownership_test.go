@@ -151,8 +151,8 @@ type ownedCall struct {
 func newOwnedCall(t *testing.T) *ownedCall {
 	standby := &scriptedStandby{}
 	p := newPair(t, 100*money.Unit, mediaTimeoutAt("a", time.Hour), mediaTimeoutAt("b", time.Hour),
-		nodeSetting{"a", func(c *Config) { c.Cluster.Replication.Standby = standby }},
-		nodeSetting{"b", func(c *Config) { c.Cluster.Replication.Adopter = standby }})
+		nodeSetting{node: "a", apply: func(c *Config) { c.Cluster.Replication.Standby = standby }},
+		nodeSetting{node: "b", apply: func(c *Config) { c.Cluster.Replication.Adopter = standby }})
 	o := &ownedCall{handset: p.handset(0, 0), standby: standby}
 	o.handset.call(t.Context(), 0, "a")
 	o.sendKeys(testCode + "#")

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -93,12 +94,13 @@ const (
 
 // nodeSetting changes a node's configuration before it starts. A later change would race with the node's goroutines.
 type nodeSetting struct {
-	node  string
-	apply func(*Config)
+	node     string
+	apply    func(*Config)
+	applySIP func(*signaling.Config)
 }
 
 func mediaTimeoutAt(node string, timeout time.Duration) nodeSetting {
-	return nodeSetting{node, func(c *Config) { c.MediaTimeout = timeout }}
+	return nodeSetting{node: node, apply: func(c *Config) { c.MediaTimeout = timeout }}
 }
 
 // newPair starts nodes a, b and c; the room's conference runs at b.

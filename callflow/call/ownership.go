@@ -192,6 +192,13 @@ func (f *Failover) drop(d ownership.Drop) {
 	}
 }
 
+// passOnBye is for a call that ends here. A node that has it too would continue it, or take its endpoint for one that has vanished.
+func (f *Failover) passOnBye() {
+	if d := f.call.Leg.Dialog(); d != nil && d.HasBye() && f.owner().MayHaveRival(f.sharedFacts()) {
+		f.call.Node.Tasks.Notify(d.PassOnBye)
+	}
+}
+
 // Lose drops a call that another node has taken over without this node's consent.
 func (f *Failover) Lose(why string) { f.step(ownership.Lost{Why: why}) }
 

@@ -61,6 +61,7 @@ func (c *Call) Close() {
 	defer c.Node.Calls.remove(c) // even after a panic
 	defer c.Failover.site.close()
 	c.withdrawActivity()
+	_ = c.Contain(c.Failover.passOnBye)
 	_ = c.Contain(c.reportReception)
 	c.Leg.Stop()
 	c.broadcast(Closing{})

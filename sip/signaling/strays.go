@@ -122,3 +122,25 @@ func (s *Strays) Serve(r StrayRequest) (found bool) {
 	}
 	return found
 }
+
+// HasBye reports whether the peer has ended the dialog with a BYE.
+func (d *Dialog) HasBye() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	end := d.end.Get()
+	return d.finished && end.By == ByPeer && end.Cause == CauseBye
+}
+
+// PassOnBye repeats that BYE to the other nodes of the site. During a takeover two nodes have the dialog, and the peer tells only one.
+func (d *Dialog) PassOnBye(ctx context.Context) {
+	d.mu.Lock()
+	st := d.state
+	r := StrayRequest{
+		Method: "BYE", CallID: st.CallID, LocalTag: st.LocalTag, RemoteTag: st.RemoteTag, Reason: d.end.Get().Reason,
+		Encrypted: true, // the dialog has accepted it
+	}
+	d.mu.Unlock()
+	if elsewhere := d.endpoint.config.Elsewhere; elsewhere != nil {
+		elsewhere(ctx, r)
+	}
+}

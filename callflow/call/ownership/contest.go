@@ -48,6 +48,11 @@ func (c *contest) owes(f Facts) bool { return c.owed && c.inAftermath(f) && !f.L
 // unsure reports whether a rival may have won without this node's knowledge.
 func (m *Machine) unsure(f Facts) bool { return f.Leaderless || m.InDoubt(f) }
 
+// MayHaveRival reports whether another node of the site may have the call's dialog too. A request for a takeover may outlast its offer.
+func (m *Machine) MayHaveRival(f Facts) bool {
+	return m.state == Gone || m.state == Contested || f.Superseded || f.Now.Sub(m.handover.offeredAt) < contestTime
+}
+
 // Keeps reports whether a call is to be taken back from a node whose takeover is not final. If that node has given up, the call goes on
 // only if its endpoint still sends audio here.
 func (m *Machine) Keeps(f Facts, givenUp bool) bool {
