@@ -63,6 +63,29 @@ func TestTheOtherPartyHangsUpDuringAHandover(t *testing.T) {
 	f.nothingLeft()
 }
 
+// handOverAndHangUp moves the only call from a to c, where it is resumed. Its BYE arrives at a, whose offer then ends with result.
+func (p *pair) handOverAndHangUp(result func(store.CallID) error) {
+	p.Helper()
+	caller := p.handset(0, 0)
+	caller.call(p.Context(), 0, "a")
+	caller.press(testCode + "#")
+	p.eventually("the checkpoint has the stay", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
+	offered, ended := make(chan struct{}), make(chan error, 1)
+	defer close(ended)
+	p.site.offer.Store(new(func(context.Context) error {
+		close(offered)
+		return <-ended
+	}))
+	c := p.findCall("a", func(*call.Call) bool { return true })
+	c.Do(c.Failover.Shed)
+	<-offered
+	p.takeAll(p.Context(), "c")
+	p.entered("c", 1)
+	d := c.Leg.Dialog().State()
+	p.nodes["a"].sip.Strays.Serve(signaling.StrayRequest{Method: "BYE", CallID: d.CallID, LocalTag: d.LocalTag, RemoteTag: d.RemoteTag})
+	ended <- result(c.Row.ID)
+}
+
 // The endpoint has accepted the new node, but its BYE goes to the old one, which has not let the call go yet.
 func TestAByeAtTheOldNodeEndsACallThatHasMoved(t *testing.T) {
 	t.Parallel()
@@ -70,22 +93,28 @@ func TestAByeAtTheOldNodeEndsACallThatHasMoved(t *testing.T) {
 	p = newPair(t, 100*money.Unit, nodeSetting{node: "a", applySIP: func(c *signaling.Config) {
 		c.Elsewhere = func(_ context.Context, r signaling.StrayRequest) bool { return p.nodes["c"].sip.Strays.Serve(r) }
 	}})
-	caller := p.handset(0, 0)
-	caller.call(t.Context(), 0, "a")
-	caller.press(testCode + "#")
-	p.eventually("the checkpoint has the stay", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
-	c := p.findCall("a", func(*call.Call) bool { return true })
-	p.site.offer.Store(new(func(ctx context.Context) error {
-		p.takeAll(ctx, "c")
-		p.entered("c", 1)
-		d := c.Leg.Dialog().State()
-		p.nodes["a"].sip.Strays.Serve(signaling.StrayRequest{Method: "BYE", CallID: d.CallID, LocalTag: d.LocalTag, RemoteTag: d.RemoteTag})
-		return nil
-	}))
-	c.Do(c.Failover.Shed)
+	p.handOverAndHangUp(func(store.CallID) error { return nil })
 	p.nothingLeft()
 	p.eventually("the call has its record", func() bool { return len(p.xdrs()) == 1 })
 	if x := p.xdrs()[0]; x.Cause != store.CauseHangup || x.Provisional || x.Ingress.Node != "c" {
+		t.Errorf("%+v", x)
+	}
+}
+
+// The new node has claimed the stay, and loses it without a charge. The old one ends the call before it hears from the site again.
+func TestACallThatEndsJustAfterItIsTakenBackIsCharged(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	p.handOverAndHangUp(func(id store.CallID) error {
+		p.site.mu.Lock()
+		p.site.owner[id] = "a"
+		p.site.mu.Unlock()
+		p.nodes["c"].engine.Lost(id, false)
+		p.eventually("the new node has written its free record", func() bool { return len(p.xdrs()) == 1 })
+		return custody.ErrTakenBack
+	})
+	p.eventually("the old node has corrected it", func() bool { return p.xdrs()[0].Correction.Cause == store.CauseHangup })
+	if x := p.xdrs()[0]; x.Amount != 0 || x.Correction.Amount == 0 {
 		t.Errorf("%+v", x)
 	}
 }

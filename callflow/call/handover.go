@@ -123,6 +123,8 @@ type handover struct {
 	flow    intern.Value[PhoneFlow] // its phone's other flow at the last offer
 	// unreached is the reason of an offer that has not reached the endpoint, until the call has been counted as kept.
 	unreached ownership.Reason
+	// takenBack is set from the end of such an offer until the terms of the call's stays are raised.
+	takenBack bool
 }
 
 func (h *handover) reason() ownership.Reason {
@@ -218,7 +220,7 @@ func (h *handover) offer(e ownership.Offer) ownership.OfferResult {
 	case err == nil:
 		return ownership.Moved
 	case errors.Is(err, custody.ErrNotReached):
-		h.unreached = h.reason()
+		h.unreached, h.takenBack = h.reason(), h.takenBack || errors.Is(err, custody.ErrTakenBack)
 		return ownership.NotReached
 	}
 	return ownership.NoTaker

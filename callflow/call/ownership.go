@@ -142,9 +142,7 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.Fence:
 		f.site.fence(e.Leap)
 	case ownership.RaiseTerm:
-		for stay := range c.Charge.stays {
-			stay.Participant.IngressTerm += 2
-		}
+		f.raiseTerm()
 	case ownership.RecordTerm:
 		f.claimStays()
 	case ownership.Reassert:
@@ -168,6 +166,14 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		return f.takeover.perform(effect)
 	}
 	return nil
+}
+
+// raiseTerm lets the call's stays outrank those of a node that has resumed them from the checkpoint.
+func (f *Failover) raiseTerm() {
+	f.handover.takenBack = false
+	for stay := range f.call.Charge.stays {
+		stay.Participant.IngressTerm += 2
+	}
 }
 
 // drop ends the call here without a settlement.

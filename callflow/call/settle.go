@@ -13,6 +13,9 @@ import (
 // Settle ends the stays, if there are any, and writes their usage records. Package ending decides how much of them is charged.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c, e := ch.call, ch.evidence(at, cause)
+	if c.Failover.handover.takenBack { // the other node may have claimed the stays, and writes free records when it loses them
+		c.Failover.raiseTerm()
+	}
 	ofCall := ending.Decide(e)
 	if ofCall.Cause != cause {
 		c.Row.Cause = ofCall.Cause

@@ -3,6 +3,7 @@ package custody
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -14,6 +15,8 @@ import (
 var (
 	ErrNotOffered = errors.New("no other node can take the call tentatively")
 	ErrNotReached = errors.New("the other node has not reached the call's endpoint")
+	// ErrTakenBack is an ErrNotReached. The other node may have confirmed its takeover a moment before, and loses the call all the same.
+	ErrTakenBack = fmt.Errorf("the call has been taken back: %w", ErrNotReached)
 )
 
 // Give hands a call of this node to another one, whether or not that will reach its endpoint. It returns false if none takes the
@@ -47,7 +50,9 @@ func (c *Custody) Offer(ctx context.Context, call store.CallID) error {
 		return nil
 	case Contested:
 		c.update(call, func(e *entry) { e.contested = c.config.Clock.Now() })
-		c.reclaim(context.WithoutCancel(ctx), d)
+		if c.reclaim(context.WithoutCancel(ctx), d) {
+			return ErrTakenBack
+		}
 	}
 	return ErrNotReached
 }

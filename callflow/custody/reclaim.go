@@ -169,15 +169,17 @@ func (c *Custody) settle(found findings, calls Calls) (reclaim []registry.Dialog
 	return reclaim
 }
 
-// reclaim takes a call back from its tentative owner. The next scan sees the outcome.
-func (c *Custody) reclaim(ctx context.Context, d registry.Dialog) {
+// reclaim takes a call back from its tentative owner, and reports whether the group has granted that. The next scan tells the call.
+func (c *Custody) reclaim(ctx context.Context, d registry.Dialog) (granted bool) {
 	call := store.CallID(d.Call)
 	defer c.update(call, func(e *entry) { e.busy = false })
 	ctx, cancel := context.WithTimeout(ctx, groupTime)
 	defer cancel()
-	if _, err := c.config.Group.TakeDialog(ctx, d.Call, d.Owner); err != nil {
+	_, err := c.config.Group.TakeDialog(ctx, d.Call, d.Owner)
+	if err != nil {
 		c.config.Logger.Debug("taking a call back failed", "call", call, "from", d.Owner.Node, "error", err)
 	}
+	return err == nil
 }
 
 // update changes the entry of a call, if there still is one.

@@ -152,7 +152,7 @@ func TestOfferedCallMovesOnlyIfItIsReached(t *testing.T) {
 		}
 		a.custody.Keep("1", []byte("x"))
 		b.shutOut.Store(true)
-		if err := offer(); !errors.Is(err, ErrNotReached) {
+		if err := offer(); !errors.Is(err, ErrNotReached) || !errors.Is(err, ErrTakenBack) {
 			t.Errorf("offer to a node that is shut out: %v", err)
 		}
 		time.Sleep(3 * scanInterval)
