@@ -326,7 +326,8 @@ func TestHairpinWithoutItsOutboundCall(t *testing.T) {
 	for name, failsOver := range map[string]bool{"it stays": false, "it fails over": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := newHairpins(newPair(t, 100*money.Unit, nodeSetting{node: "c", apply: func(c *Config) { c.Cluster.Replication.Timeout = time.Second }}))
+			impatient := nodeSetting{node: "c", apply: func(c *Config) { c.Cluster.Replication.Timeout = time.Second }}
+			p := newHairpins(newPair(t, 100*money.Unit, impatient))
 			forwarded, direct := p.meet()
 			out, in := p.ends()
 			keeper{keeping: p.site, node: out.Node.Node}.Release(out.ID)
