@@ -32,8 +32,9 @@ const (
 )
 
 // statementJournal is how many bytes of a statement's undo log stay in memory. With the default of 64 KiB, most inserts would create a
-// temporary file, because they change a page of each index.
-const statementJournal = 1 << 20
+// temporary file, because they change a page of each index. It must be under 128 KiB: SQLite moves that memory to the file in one write,
+// and reports a full disk for a larger one.
+const statementJournal = 124 << 10
 
 // SQLite takes this setting only before its first use in the process. If it refuses, the default stays.
 func init() {
