@@ -96,7 +96,8 @@ func TestGatewaysWithOnePort(t *testing.T) {
 	testenv.Long(t)
 	const calls = 120
 	ctx := within(t, 3*time.Minute)
-	n := node.Start(t, node.Options{RTPPorts: 2*calls + 10}) // too few pairs for each call to have its own
+	// With the race detector, two cores are too slow for so many calls. The pairs of ports are too few for each call to have its own.
+	n := node.Start(t, node.Options{Path: node.WithoutRace(t), RTPPorts: 2*calls + 10})
 	must(t, n.WaitReady(ctx))
 	var listeners []*baresip.Phone
 	for i, code := range []string{"445566", "556677"} {
