@@ -22,7 +22,8 @@ const (
 // A caller in a conference uses little memory, and no goroutine waits for it.
 func TestCallerIsSmall(t *testing.T) {
 	testenv.Long(t)
-	const few, many = 4, 60
+	// Any crowd costs the node some 65 kB once. With fewer callers, their share of that decides the result.
+	const few, many = 4, 120
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
 	local := netip.MustParseAddr("127.0.0.1")
