@@ -149,6 +149,7 @@ func (d day) lampErrors(l history.Lamp) (all []lampError) {
 		if next := slices.IndexFunc(l.Shown[k:], func(s history.Show) bool { return s.Light != show.Light }); next > 0 {
 			shown.to = l.Shown[k+next].At
 		}
+		var stuckUntil time.Time // a call that may keep the lamp lit also hides the user's next calls
 		for _, state := range states {
 			if state.want == model.Open || state.want == show.Light {
 				continue
@@ -157,6 +158,11 @@ func (d day) lampErrors(l history.Lamp) (all []lampError) {
 				e := lampError{span: wrong, story: state.story, step: state.step, is: show.Light, want: state.want}
 				e.deadline = later(state.from, l.Shown[0].At).Add(d.budgets.Lamp + d.stalls.within(e.span))
 				d.excuseLamp(&e, l, shown.from)
+				if stuckUntil.After(e.deadline) {
+					e.deadline, e.excused = stuckUntil, true
+				} else if e.excused && e.is == model.Lit && e.want == model.Dark {
+					stuckUntil = e.deadline
+				}
 				all = append(all, e)
 			}
 		}
@@ -212,6 +218,11 @@ func (d day) excuseLampByCall(e *lampError, due time.Time, extend func(time.Time
 	s := e.story
 	if last := s.Steps[e.step]; e.want == model.Dark && s.hindered(span{last.From, due}) {
 		extend(due.Add(d.budgets.Unnoticed))
+		for _, f := range s.faults { // a frozen node reads the last RTP only when it thaws
+			if f.Kind == "freeze" && f.touches(s.at) && f.from.Before(due) {
+				extend(f.to.Add(d.budgets.Lamp + d.budgets.Unnoticed))
+			}
+		}
 	}
 	state := s.states[min(e.step+1, s.done)]
 	for leg, l := range state.Legs {
