@@ -170,19 +170,19 @@ run_long() {
 	[ -e "$work/stage-failed" ] || rm -r "$logs"
 }
 
-run_raced() { CGO_ENABLED=1 run_long "${race[@]}" "$@"; }
+run_raced() { for_race run_long "${race[@]}" "$@"; }
 
 # End-to-end tests need the detector only in the nodes. In the test's own process it would starve the phones.
 run_with_raced_nodes() {
 	build_program
-	CGO_ENABLED=1 "${hastily[@]}" go list "${race[@]}" -export ./cmd/conclave >/dev/null
+	for_race "${hastily[@]}" go list "${race[@]}" -export ./cmd/conclave >/dev/null
 	CONCLAVE_TEST_RACE=1 run_long -p 1 "$@"
 }
 
 # A test that had to compile the program from scratch would miss its deadline.
 compile_ahead() { # PACKAGE...
 	CGO_ENABLED=0 "${hastily[@]}" go list -export ./cmd/conclave >/dev/null
-	CGO_ENABLED=1 "${hastily[@]}" go list "${race[@]}" -export -test ./cmd/conclave "$@" >/dev/null
+	for_race "${hastily[@]}" go list "${race[@]}" -export -test ./cmd/conclave "$@" >/dev/null
 }
 
 run_tests_of() { # PART

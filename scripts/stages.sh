@@ -43,10 +43,12 @@ have() { # PROGRAM
 	return 1
 }
 
-# Runs go test, and prints the failures.
+# Runs go test, and prints the failures. GOEXPERIMENT is for the tests alone, so that gotestsum is built only once.
 run() {
-	go run "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$(mktemp "$work/XXXXXX.json")" -- -vet=off "$@" ||
-		fail_stage
+	local tests_env="env GOEXPERIMENT=${GOEXPERIMENT:-}" results
+	results=$(mktemp "$work/XXXXXX.json")
+	GOEXPERIMENT='' go run -exec "$tests_env" "$gotestsum" --format standard-quiet --hide-summary skipped --jsonfile "$results" \
+		-- -vet=off "$@" || fail_stage
 }
 
 # However the run ends, lists the slowest, the skipped and the failed tests, and the stages.

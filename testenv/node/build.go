@@ -87,13 +87,13 @@ func (v variant) goRun(root string) (string, error) {
 	env := os.Environ()
 	switch {
 	case v.race:
-		env = append(env, "CGO_ENABLED=1")
+		env = append(env, "CGO_ENABLED=1", "GOEXPERIMENT=nosizespecializedmalloc") // see scripts/test for this and the flags
 		args = append(args, "-race")
 		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
-			args = append(args, "-gcflags="+pkg+"=-race=false") // see scripts/test for the reason
+			args = append(args, "-gcflags="+pkg+"=-race=false")
 		}
 	case raceBuild:
-		env = append(env, "CGO_ENABLED=0") // it shares no package with this test, so it is built as a release is
+		env = append(env, "CGO_ENABLED=0", "GOEXPERIMENT=") // it shares no package with this test, so it is built as a release is
 	}
 	if v.faults {
 		args = append(args, "-tags", "faults")
