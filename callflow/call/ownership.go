@@ -137,6 +137,8 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		c.Leg.Presence().Verify(f.isCutOff(), func(exists bool) { f.step(ownership.Verified{Verify: e, Exists: exists}) })
 	case ownership.EndAsHungUp:
 		f.endAsHungUp()
+	case ownership.EndRinging:
+		f.ringing.endWithoutAddress()
 	case ownership.Probe:
 		f.site.probe(e)
 	case ownership.Fence:

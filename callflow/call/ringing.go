@@ -135,6 +135,28 @@ func (r *ringing) terminate(s *Snapshot) {
 	c.Step("take-over", outcome, detail)
 }
 
+// endWithoutAddress ends an inbound call whose service address is gone. The response of its own transaction cannot be sent from
+// there, so the node sends another one from its own address.
+func (r *ringing) endWithoutAddress() {
+	c, d := r.call, r.call.Leg.Dialog()
+	if d == nil {
+		return
+	}
+	invite, pending := d.Pending()
+	if !pending {
+		return
+	}
+	c.Step("take-over", Failed, "this node has lost the call's service address before the answer; the call is ended")
+	c.Release(store.CauseNodeFailure)
+	c.Node.Tasks.Go("failover", func() {
+		ctx, cancel := context.WithTimeout(context.Background(), terminateTimeout)
+		defer cancel()
+		if err := c.Node.Legs.Terminate(ctx, invite); err != nil {
+			c.Node.Logger.Warn("the caller of a ringing call cannot be reached without its service address", "call", c.Row.ID, "error", err)
+		}
+	})
+}
+
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.
 // Call release by then; it may be called more than once. stay may be nil.
 func (n *Node) KeepForked(stay *billing.Stay) (release func()) {

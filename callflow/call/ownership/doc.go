@@ -25,7 +25,7 @@
 //	                         Gone <--------------------------------+
 //
 // Ringing: the call is not answered. It cannot move, because its INVITE transaction is bound to this node. If the node fails, another
-// one waits [StallGrace] for it, and then ends the call.
+// one waits [StallGrace] for it, and then ends the call. This node ends it if its service address is missing for as long.
 //
 // Answering: the checkpoint has the answer, and the 200 or its ACK is on its way. From here on the call can fail over. Outbound calls
 // and calls with early media skip this state.

@@ -42,6 +42,8 @@ type (
 	GiveUp struct{ HungUp bool }
 	// Terminate ends a call that was ringing at a lost node, free of charge.
 	Terminate struct{}
+	// EndRinging ends a call that rings at this node, and whose caller no longer reaches it.
+	EndRinging struct{}
 )
 
 // The effects on the site's Raft group, and on other nodes.
@@ -113,6 +115,7 @@ func (Drop) effect()             {}
 func (EndAsHungUp) effect()      {}
 func (GiveUp) effect()           {}
 func (Terminate) effect()        {}
+func (EndRinging) effect()       {}
 func (Save) effect()             {}
 func (Discard) effect()          {}
 func (AskOwner) effect()         {}

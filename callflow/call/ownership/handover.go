@@ -24,6 +24,8 @@ type handover struct {
 	unreached bool      // by the last offer
 	stuck     bool      // so a stop would end the call
 	closedAt  time.Time // when the stop closed the phone's connection, or zero
+
+	missedAt time.Time // since when the service address of a ringing call is missing, or zero
 }
 
 // Reason is why a node hands a call over. It is empty for a failover. Its values are a format between nodes.
@@ -73,6 +75,8 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 	h := &m.handover
 	awaitsAddress := f.Address.Used && !f.Exit.Evacuates && (f.Mode == Draining || f.Address.Missing)
 	switch {
+	case m.base == Ringing && h.outwaitsAddress(f):
+		return []Effect{EndRinging{}}
 	case f.Address.Holder != "":
 		return m.give(f, addressMoved, f.Address.Holder)
 	case f.Mode == Staying:
@@ -87,6 +91,17 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 	}
 	h.tried = f.Mode
 	return effects
+}
+
+// outwaitsAddress reports whether a ringing call has lacked its service address for too long. The caller's CANCEL cannot arrive, so
+// phones would ring on, and a mobile that answers would be charged.
+func (h *handover) outwaitsAddress(f Facts) bool {
+	if !f.Address.Missing || f.Releasing {
+		h.missedAt = time.Time{}
+		return false
+	}
+	h.missedAt = earliest(h.missedAt, f.Now)
+	return f.Now.Sub(h.missedAt) >= StallGrace
 }
 
 // settling reports whether the call needs its next turns, which an offer would hold: to connect its audio, to show that it has

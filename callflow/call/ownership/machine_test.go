@@ -146,6 +146,23 @@ func TestACallFollowsItsServiceAddress(t *testing.T) {
 	s.on(Given{Accepted: true}, Gone, Drop{Kind: HandedOver})
 }
 
+func TestARingingCallEndsWithoutItsServiceAddress(t *testing.T) {
+	s, tick := ringingCall(t), HandoverTick{}
+	s.Address = Address{Used: true, Missing: true}
+	s.on(tick, Ringing)
+	s.after(StallGrace-time.Second).on(tick, Ringing)
+	s.Address.Missing = false
+	s.after(time.Second).on(tick, Ringing)
+	s.Address.Missing = true
+	s.after(time.Second).on(tick, Ringing)
+	s.after(StallGrace).on(tick, Ringing, EndRinging{})
+
+	answered := ownedCall(t)
+	answered.Address = s.Address
+	answered.on(tick, Owned)
+	answered.after(StallGrace).on(tick, Owned)
+}
+
 func TestAnEndpointThatHasPausedBeforeKeepsItsAudio(t *testing.T) {
 	s := ownedCall(t)
 	s.on(EndpointTick{}, Owned)
