@@ -126,6 +126,8 @@ type Cluster struct {
 	StandbySockets []string
 	// SignalsSupported is as in browser.Config.
 	SignalsSupported func() bool
+	// HangupsSupported is as in member.Config.
+	HangupsSupported func() bool
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
 	EncryptsTo func(store.Place) bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.

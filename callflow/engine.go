@@ -118,7 +118,7 @@ func New(c Config) *Engine {
 			e.Bridges.Attach(of)
 			recordings.Attach(of)
 		},
-		Silent: c.Cluster.Silent,
+		Silent: c.Cluster.Silent, HangupsSupported: c.Cluster.HangupsSupported,
 	})
 	e.Node.Users = e.Directory
 	e.Bridges = peermedia.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)

@@ -37,8 +37,8 @@ type firm struct {
 	lines       int
 }
 
-func newFirm(t *testing.T) *firm {
-	f := &firm{pair: newPair(t, 100*money.Unit), bobsAccount: store.NewAccountID()}
+func newFirm(t *testing.T, settings ...nodeSetting) *firm {
+	f := &firm{pair: newPair(t, 100*money.Unit, settings...), bobsAccount: store.NewAccountID()}
 	var cancel context.CancelFunc
 	f.ctx, cancel = context.WithTimeout(t.Context(), time.Minute)
 	t.Cleanup(cancel)

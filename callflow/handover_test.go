@@ -3,9 +3,11 @@ package callflow
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -36,31 +38,77 @@ func TestAHangupEndsAHandover(t *testing.T) {
 	}
 }
 
-// The release reaches the old node while the offer holds the call's turn.
-func TestTheOtherPartyHangsUpDuringAHandover(t *testing.T) {
-	t.Parallel()
-	f := newFirm(t)
-	caller, bob := f.line(""), f.line("bob")
-	caller.calls(bob)
+// offerCaller begins to hand the caller of a two-party call over from a to b. The takeover begins when proceed is closed.
+func (f *firm) offerCaller() (proceed chan<- struct{}) {
 	c := f.findCall("a", func(c *call.Call) bool { return !c.Outgoing() })
-	offered, proceed := make(chan struct{}, 1), make(chan struct{})
-	f.site.offer.Store(new(func(ctx context.Context) error {
+	offered, begin := make(chan struct{}, 1), make(chan struct{})
+	f.site.offer.Store(new(func(context.Context) error {
 		offered <- struct{}{}
-		<-proceed
-		f.takeThese(ctx, "b", map[store.CallID][]byte{c.Row.ID: f.states()[c.Row.ID]})
+		<-begin
+		f.takeThese(f.ctx, "b", map[store.CallID][]byte{c.Row.ID: f.states()[c.Row.ID]})
 		return nil
 	}))
 	c.Do(c.Failover.Shed)
 	receive(f, offered, "the offer")
+	return begin
+}
+
+// awaitRelease expects that a party is released before its bridge gives the other one up, which takes 45 s.
+func (l *firmLine) awaitRelease() {
+	l.Helper()
+	began := time.Now()
+	l.awaitBye()
+	if waited := time.Since(began); waited > 40*time.Second {
+		l.Errorf("the caller has waited %v for the other party", waited)
+	}
+	l.nothingLeft()
+}
+
+// The release reaches the old node while the offer holds the call's turn. The focus cannot be asked for it.
+func TestTheOtherPartyHangsUpDuringAHandover(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t, nodeSetting{node: "b", apply: func(c *Config) { c.Cluster.HangupsSupported = func() bool { return false } }})
+	caller, bob := f.line(""), f.line("bob")
+	caller.calls(bob)
+	proceed := f.offerCaller()
 	bob.hangUp(f.ctx)
 	f.eventually("bob's call has ended", func() bool { return len(f.states()) == 1 })
 	close(proceed)
-	began := time.Now()
-	caller.awaitBye()
-	if waited := time.Since(began); waited > 40*time.Second { // a bridge gives a missing party up after 45 s
-		t.Errorf("the caller has waited %v for the other party", waited)
+	caller.awaitRelease()
+}
+
+// The old node serves the call during a slow handover, so it is charged until the hang-up, which the new node learns from the focus.
+func TestAHangUpDuringASlowHandoverEndsTheCharge(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	caller, bob := f.line(""), f.line("bob")
+	caller.calls(bob)
+	proceed := f.offerCaller()
+	offered := time.Now()
+	f.lastHeard.Store(&offered)
+	f.eventually("an outage would count by now", func() bool { return time.Since(offered) > ending.MinOutage })
+	earliest := time.Now()
+	bob.hangUp(f.ctx)
+	f.eventually("bob's call has ended", func() bool { return len(f.states()) == 1 })
+	latest := time.Now()
+	caller.set(func() { // it answers the re-INVITE afterwards
+		close(proceed)
+		f.hasCalls("b", 1)
+		f.lastHeard.Store(nil)
+	})
+	caller.awaitRelease()
+	var x store.XDR
+	f.eventually("the new node has written the record", func() bool {
+		all := f.xdrs()
+		i := slices.IndexFunc(all, func(x store.XDR) bool { return x.Ingress.Node == "b" })
+		if i >= 0 {
+			x = all[i]
+		}
+		return i >= 0
+	})
+	if x.Cause != store.CauseHangup || x.EndedAt.Before(earliest.Truncate(time.Millisecond)) || x.EndedAt.After(latest.Add(time.Second)) {
+		t.Errorf("the hang-up was between %v and %v: %+v", earliest, latest, x)
 	}
-	f.nothingLeft()
 }
 
 // handOverAndHangUp moves the only call from a to c, where it is resumed. Its BYE arrives at a, whose offer then ends with result.

@@ -165,6 +165,7 @@ func (p *pair) start(name string, prompts *prompt.Library, settings []nodeSettin
 			Heartbeat: func(store.Place, int64) time.Time { return time.Time{} }, Timeout: 5 * time.Second,
 		}},
 	}
+	config.Cluster.HangupsSupported = func() bool { return !p.old }
 	for _, s := range settings {
 		if s.node == name && s.apply != nil {
 			s.apply(&config)

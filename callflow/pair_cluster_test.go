@@ -249,6 +249,10 @@ func (p from) LoseParty(_ context.Context, node store.Place, lost conference.Los
 	return p.at(node).Focus.LoseParty(lost)
 }
 
+func (p from) Hangup(_ context.Context, node store.Place, q conference.HangupQuery) (conference.Hangup, error) {
+	return p.at(node).Focus.Hangup(q), nil
+}
+
 // from is a node's fake RPC client.
 type from struct {
 	*pair

@@ -57,6 +57,7 @@ type Conference struct {
 	inviteesCalled bool        // the room's list has been dialled
 	wasOutside     bool        // it has run outside the schedule, so the next occurrence has yet to dial that list
 	parting        Parting     // of the party that has ended a bridge
+	hangup         atomic.Pointer[hangup]
 	displaced      displacement
 	last           lastCaller
 	lone           loneWatch
@@ -399,6 +400,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 			}
 		case roster.Ended:
 			c.cancelInvitees(e.Cause)
+			c.noteHangup(e.Cause)
 			for _, s := range c.seats {
 				if s.leave(e.Cause) {
 					gone = append(gone, s)

@@ -19,6 +19,12 @@ type roomUse struct {
 	alone bool
 }
 
+// endedEpoch is what a Host remembers of a conference.
+type endedEpoch struct {
+	epoch  uint64
+	hangup *hangup // may be nil
+}
+
 // maxEndedEpochs is how many ended epochs are remembered: far more than end while a caller is on its way here. Beyond that an arbitrary
 // one is forgotten, and a caller who is that late opens a conference of an old epoch, which the store refuses.
 const maxEndedEpochs = 1 << 14
@@ -26,7 +32,7 @@ const maxEndedEpochs = 1 << 14
 // isOver reports whether a conference of the epoch has ended here. The lock is held.
 func (h *Host) isOver(of roomUse, epoch uint64) bool {
 	last, known := h.over[of]
-	return known && epoch <= last && !fault.Planted(fault.EpochReopened)
+	return known && epoch <= last.epoch && !fault.Planted(fault.EpochReopened)
 }
 
 // forget drops a conference whose end has been written, and retires its epoch.
@@ -44,7 +50,7 @@ func (h *Host) forget(c *Conference) {
 			break
 		}
 	}
-	h.over[of] = c.row.Epoch
+	h.over[of] = endedEpoch{c.row.Epoch, c.hangup.Load()}
 }
 
 // Alone reports whether this node assigned the conference to itself, without its site's registry. The site cannot move such a

@@ -107,7 +107,7 @@ type Host struct {
 	mu        sync.Mutex
 	rooms     map[roomUse]*Conference
 	following map[place]*following
-	over      map[roomUse]uint64 // epochs that have ended here
+	over      map[roomUse]endedEpoch // the last ones that have ended here
 	lost      lostBridges
 	seats     int                     // of participants that this node mixes
 	accounts  map[store.AccountID]int // seats by account
@@ -117,7 +117,7 @@ type Host struct {
 func NewHost(c Config) *Host {
 	h := &Host{
 		config: c, outbox: outbox.New(maxUnwritten, c.Logger),
-		rooms: map[roomUse]*Conference{}, following: map[place]*following{}, over: map[roomUse]uint64{}, accounts: map[store.AccountID]int{},
+		rooms: map[roomUse]*Conference{}, following: map[place]*following{}, over: map[roomUse]endedEpoch{}, accounts: map[store.AccountID]int{},
 	}
 	h.outbox.Gather = historyGather
 	h.open, h.shut = context.WithCancel(context.Background())

@@ -125,6 +125,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
 	c.Cluster.SignalsSupported = func() bool { return n.cluster.View.LiveSupport(membership.Signals) }
+	c.Cluster.HangupsSupported = func() bool { return n.cluster.View.LiveSupport(membership.HangupQueries) }
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets
 	c.Legs.Restore = func(ctx context.Context, st signaling.DialogState, h signaling.DialogHandler) (*signaling.Dialog, error) {
 		return n.sip.Restore(ctx, st, h)

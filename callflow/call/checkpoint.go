@@ -57,6 +57,8 @@ type Snapshot struct {
 	Migration Migration `json:"Migration,omitzero"`
 	// Handover is set while the call's node hands it over. A node of 0.2.0 neither sets nor reads it.
 	Handover ownership.Reason `json:"HandoverReason,omitempty"`
+	// Serving is set if that node serves the call until the endpoint has accepted the next one.
+	Serving bool `json:"ServedInHandover,omitempty"`
 
 	// The clocks of two nodes differ, and either may be set. So durations count from the start of the saving process,
 	// which the other nodes know by their own clocks.

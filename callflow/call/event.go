@@ -66,6 +66,8 @@ type (
 
 // Events of a failover.
 type (
+	// Served reports that the node which has offered the call has served it while this one waited for the endpoint.
+	Served struct{ Since, Until time.Time }
 	// StayResumed reports that this node has taken the stay over.
 	StayResumed struct{}
 	// Resumed reports that the caller has been reached. A part that consumes it continues the call in place of App.Start.

@@ -147,7 +147,7 @@ func (f *Failover) encode() ([]byte, error) {
 	s.Absent, s.Answering = f.absence(), f.answering.unacknowledged()
 	f.site.saving(&s)
 	f.saved, f.absent = intern.Of(f.mark(s.Mark())), s.Absent > 0
-	s.Handover = f.saved.Get().handover
+	s.Handover, s.Serving = f.saved.Get().handover, f.owner().ServesOffered()
 	return f.call.checkpoint(s)
 }
 

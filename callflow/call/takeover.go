@@ -119,7 +119,11 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 		if e.Far {
 			t.saved.Dialog.LocalCSeq += signaling.ArrivalLeap
 		}
-		return t.attempt(e.Until)
+		result := t.attempt(e.Until)
+		if result.Response != ownership.NoResponse {
+			t.creditOldNode()
+		}
+		return result
 	case ownership.RejectInvite:
 		t.rejectInvite()
 	case ownership.Confirm:
@@ -134,6 +138,22 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 		t.unmigrated(e)
 	}
 	return nil
+}
+
+// creditOldNode follows a response of the endpoint. A node that offers a call serves it until then, so that time is no outage.
+func (t *takeover) creditOldNode() {
+	c, s := t.call, t.saved
+	if !s.Serving || s.Absent > 0 || s.Answering != nil {
+		return
+	}
+	until := c.Now()
+	if r := c.Node.Replication; !r.predecessor(s).Alive {
+		until = Earliest(until, r.signs(s).Last())
+	}
+	if served := (Served{c.Failover.lastAlive, Earliest(until, t.began.Add(ownership.OfferTime))}); served.Until.After(served.Since) {
+		c.Failover.lastAlive = served.Until
+		c.broadcast(served)
+	}
 }
 
 func (t *takeover) reached() {

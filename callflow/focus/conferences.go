@@ -44,6 +44,9 @@ func (s *Service) MergeLocal() {
 // LoseParty ends a bridge whose party has gone during an outage; see conference.Host.LoseParty.
 func (s *Service) LoseParty(p conference.LostParty) error { return s.config.Host.LoseParty(p) }
 
+// Hangup tells whether a party has ended a bridge; see conference.Host.Hangup.
+func (s *Service) Hangup(q conference.HangupQuery) conference.Hangup { return s.config.Host.Hangup(q) }
+
 // Supersede ends the conferences whose rooms have a newer assignment. The ingress of each caller moves it.
 func (s *Service) Supersede() {
 	for _, c := range s.config.Host.Conferences() {

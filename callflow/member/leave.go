@@ -64,7 +64,7 @@ func (m *Member) seatEnded(r conference.Release) {
 	}
 	m.outage.peerEnded(r)
 	switch {
-	case c.Charge.Stay != nil && (r.Cause == store.CauseMoved || m.seat.recoverable(r.Cause)):
+	case c.Charge.Stay != nil && (r.Cause == store.CauseMoved || m.seat != nil && m.seat.recoverable(r.Cause)):
 		if r.Cause == store.CauseError { // the focus may fail the same way each time
 			m.route.journey.Lost(m.route.where.Focus, c.Now())
 		}

@@ -115,6 +115,9 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
 		m.outage.begin(c.Failover.LastAlive())
+		if cp.Handover != "" {
+			m.route.handoverBegan = c.Failover.LastAlive()
+		}
 		if saved.OutageAfter > 0 {
 			m.outage.begin(c.AnsweredAt().Add(saved.OutageAfter))
 		}
@@ -210,6 +213,8 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		if e.Quality != nil {
 			*e.Quality = m.stats.addTo(*e.Quality)
 		}
+	case call.Served:
+		m.route.servedUntil(e)
 	case call.StayResumed:
 		m.service.addStay(m.Member)
 	case call.Resumed:

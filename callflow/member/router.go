@@ -43,6 +43,8 @@ type router struct {
 	// participant is the caller's id in that conference.
 	participant store.ParticipantID
 	mergeBegan  time.Time
+	// handoverBegan is set until a call that was handed over is back in its conference.
+	handoverBegan time.Time
 	// homeward is set while the caller goes from a local conference to the room's main one.
 	homeward bool
 	// localOnly is set if the caller has been in local conferences only.
@@ -101,7 +103,7 @@ func (r *router) attempt() {
 			around, err := r.bypass(step.Where)
 			step = r.journey.Found(c.Now(), around, err)
 		case journey.Enter:
-			if r.journey.AwaitsFailover(c.Now(), r.doubt()) {
+			if r.journey.AwaitsFailover(c.Now(), r.doubt()) || step.Where != r.where && r.endsWithBridge() {
 				return
 			}
 			var err error
@@ -129,7 +131,9 @@ func (r *router) attempt() {
 			}
 			return
 		case journey.Refuse:
-			m.Refuse(reached, step.Err)
+			if !r.endsWithBridge() {
+				m.Refuse(reached, step.Err)
+			}
 			return
 		case journey.Leave:
 			c.Failover.Lose("another node has taken it over")
@@ -429,7 +433,7 @@ func (r *router) seated(s seat, where sites.Assignment, step string, conf store.
 		r.localOnly = true
 	}
 	m.state, m.seat, m.released, m.updates, m.conference, r.where = joined, s, s.Released(), s.StateUpdates(), conf, where
-	r.participant = m.Participant()
+	r.participant, r.handoverBegan = m.Participant(), time.Time{}
 	detail := string(conf)
 	if where.Focus != c.Node.Place {
 		detail += " at " + focus.NodeName(where.Focus)

@@ -51,6 +51,7 @@ type Foci interface {
 	Transfer(ctx context.Context, node store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(ctx context.Context, node store.Place, r focus.PeerReport) (open bool, err error)
 	LoseParty(ctx context.Context, node store.Place, p conference.LostParty) error
+	Hangup(ctx context.Context, node store.Place, q conference.HangupQuery) (conference.Hangup, error)
 	// Message is served by Service.Message.
 	Message(ctx context.Context, node store.Place, m Message) (status int, err error)
 	// Media also serves as a liveness probe, and may then name no caller.
@@ -85,6 +86,8 @@ type Config struct {
 	InviteTokens focus.InviteTokens
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
 	EncryptsTo func(store.Place) bool
+	// HangupsSupported reports whether all running nodes serve Foci.Hangup.
+	HangupsSupported func() bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.
 	FocusTimeout func(site string) time.Duration
 	// Silent reports whether no node of a site answers.

@@ -102,6 +102,11 @@ func (c *Client) LoseParty(ctx context.Context, node store.Place, p conference.L
 	return rpc.Send(ctx, c.rpc, c.identity(node), methodLoseParty, p)
 }
 
+// Hangup asks a focus whether a party has ended a bridge.
+func (c *Client) Hangup(ctx context.Context, node store.Place, q conference.HangupQuery) (conference.Hangup, error) {
+	return rpc.Call[conference.HangupQuery, conference.Hangup](ctx, c.rpc, c.identity(node), methodHangup, q)
+}
+
 // Replace asks a node to give up the transferor's other call in an attended transfer.
 func (c *Client) Replace(ctx context.Context, node store.Place, r transfer.Replacement) (transfer.Replaced, error) {
 	return rpc.Call[transfer.Replacement, transfer.Replaced](ctx, c.rpc, c.identity(node), methodReplace, r)

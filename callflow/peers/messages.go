@@ -31,6 +31,7 @@ const (
 	methodTransfer    = "seat.transfer"
 	methodPeerReport  = "bridge.peer"
 	methodLoseParty   = "bridge.lost-party"
+	methodHangup      = "bridge.hangup"
 	methodState       = "caller.standing"
 	methodMedia       = "seat.media"
 	methodQualities   = "caller.quality"

@@ -58,6 +58,7 @@ type Focus interface {
 	Transfer(from store.Place, p store.ParticipantID, to conference.Transfer) error
 	PeerReport(r focus.PeerReport) (open bool)
 	LoseParty(p conference.LostParty) error
+	Hangup(q conference.HangupQuery) conference.Hangup
 	EarlyKey(key focus.EarlyKey)
 	Media(from store.Place, callers []store.ParticipantID) mediaReports
 }
@@ -113,6 +114,9 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	})
 	rpc.Handle(s, methodLoseParty, func(_ context.Context, _ certs.Identity, p conference.LostParty) (empty, error) {
 		return empty{}, h.LoseParty(p)
+	})
+	rpc.Handle(s, methodHangup, func(_ context.Context, _ certs.Identity, q conference.HangupQuery) (conference.Hangup, error) {
+		return h.Hangup(q), nil
 	})
 	rpc.Handle(s, methodState, func(_ context.Context, peer certs.Identity, r stateRequest) (empty, error) {
 		return empty{}, h.UpdateState(topology.PlaceOf(peer), r.Participant, r.State)

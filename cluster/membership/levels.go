@@ -70,6 +70,9 @@ const PackedTraces Feature = "packed traces"
 // StandbySubscriptions copies subscriptions to the standby site. An older node neither fences its own nor gives inherited ones back.
 const StandbySubscriptions Feature = "subscriptions at a standby site"
 
+// HangupQueries ask a focus whether a party has ended a bridge. An older node does not know the method.
+const HangupQueries Feature = "queries for the end of a bridge"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
@@ -89,6 +92,7 @@ var featureLevels = map[Feature]uint64{
 	Devices:           14,
 	Protection:        14,
 	PackedTraces:      14,
+	HangupQueries:     14,
 
 	StandbySubscriptions: 14,
 }

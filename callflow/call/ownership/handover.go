@@ -18,6 +18,7 @@ type handover struct {
 	why       string
 	toStandby bool
 	final     bool // the node's time is up
+	served    bool // the endpoint has its audio from this node until it has accepted the other one
 
 	tried     Mode // in which the call was last considered
 	offeredAt time.Time
@@ -59,6 +60,9 @@ func (m *Machine) Reason(mode Mode) Reason {
 	}
 	return ForDrain
 }
+
+// ServesOffered reports whether the call is offered to another node, and served here until that has reached its endpoint.
+func (m *Machine) ServesOffered() bool { return m.state == Offering && m.handover.served }
 
 // Tried reports whether the call has had its chance to move in a mode.
 func (m *Machine) Tried(mode Mode) bool { return m.handover.tried == mode && m.state != Offering }
@@ -117,7 +121,7 @@ func (m *Machine) offer(f Facts, why string) []Effect {
 	if !m.Movable(f) || f.Endpoint.ChoosesNode && !f.Exit.Evacuates {
 		return nil
 	}
-	m.state, h.why, h.toStandby = Offering, why, f.Exit.Evacuates
+	m.state, h.why, h.toStandby, h.served = Offering, why, f.Exit.Evacuates, !f.Endpoint.ChoosesNode
 	switch {
 	case !h.toStandby:
 		return []Effect{Save{}, Offer{Within: OfferTime}}
@@ -202,7 +206,7 @@ func (m *Machine) give(f Facts, why, to string) []Effect {
 	if !m.Movable(f) {
 		return nil
 	}
-	m.state, m.handover.why = Offering, why
+	m.state, m.handover.why, m.handover.served = Offering, why, false
 	return []Effect{Save{}, Give{To: to}}
 }
 
