@@ -137,6 +137,8 @@ type lampError struct {
 	is, want model.Light
 	deadline time.Time
 	excused  bool // a fault has moved the deadline
+	// stuckUntil is when a call times out whose BYE a fault may have swallowed, or zero.
+	stuckUntil time.Time
 }
 
 func (d day) lampErrors(l history.Lamp) (all []lampError) {
@@ -160,8 +162,9 @@ func (d day) lampErrors(l history.Lamp) (all []lampError) {
 				d.excuseLamp(&e, l, shown.from)
 				if stuckUntil.After(e.deadline) {
 					e.deadline, e.excused = stuckUntil, true
-				} else if e.excused && e.is == model.Lit && e.want == model.Dark {
-					stuckUntil = e.deadline
+				}
+				if e.is == model.Lit {
+					stuckUntil = later(stuckUntil, e.stuckUntil)
 				}
 				all = append(all, e)
 			}
@@ -217,12 +220,13 @@ func (d day) excuseLamp(e *lampError, l history.Lamp, since time.Time) {
 func (d day) excuseLampByCall(e *lampError, due time.Time, extend func(time.Time)) {
 	s := e.story
 	if last := s.Steps[e.step]; e.want == model.Dark && s.hindered(span{last.From, due}) {
-		extend(due.Add(d.budgets.Unnoticed))
+		e.stuckUntil = due.Add(d.budgets.Unnoticed)
 		for _, f := range s.faults { // a frozen node reads the last RTP only when it thaws
-			if f.Kind == "freeze" && f.touches(s.at) && f.from.Before(due) {
-				extend(f.to.Add(d.budgets.Lamp + d.budgets.Unnoticed))
+			if f.Kind == "freeze" && f.touches(s.at) && f.from.Before(due) && f.to.After(last.From) {
+				e.stuckUntil = later(e.stuckUntil, f.to.Add(d.budgets.Lamp+d.budgets.Unnoticed))
 			}
 		}
+		extend(e.stuckUntil)
 	}
 	state := s.states[min(e.step+1, s.done)]
 	for leg, l := range state.Legs {
