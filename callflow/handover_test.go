@@ -80,17 +80,24 @@ func TestTheOtherPartyHangsUpDuringAHandover(t *testing.T) {
 // The old node serves the call during a slow handover, so it is charged until the hang-up, which the new node learns from the focus.
 func TestAHangUpDuringASlowHandoverEndsTheCharge(t *testing.T) {
 	t.Parallel()
+	t.Run("at its beginning", func(t *testing.T) { hangUpInSlowHandover(t, 0) })
+	t.Run("at its end", func(t *testing.T) { hangUpInSlowHandover(t, ending.MinOutage) })
+}
+
+func hangUpInSlowHandover(t *testing.T, after time.Duration) {
+	t.Parallel()
 	f := newFirm(t)
 	caller, bob := f.line(""), f.line("bob")
 	caller.calls(bob)
 	proceed := f.offerCaller()
 	offered := time.Now()
 	f.lastHeard.Store(&offered)
-	f.eventually("an outage would count by now", func() bool { return time.Since(offered) > ending.MinOutage })
+	f.eventually("bob's time has come", func() bool { return time.Since(offered) > after })
 	earliest := time.Now()
 	bob.hangUp(f.ctx)
 	f.eventually("bob's call has ended", func() bool { return len(f.states()) == 1 })
 	latest := time.Now()
+	f.eventually("an outage would count by now", func() bool { return time.Since(offered) > ending.MinOutage })
 	caller.set(func() { // it answers the re-INVITE afterwards
 		close(proceed)
 		f.hasCalls("b", 1)
