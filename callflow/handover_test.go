@@ -88,7 +88,7 @@ func hangUpInSlowHandover(t *testing.T, after time.Duration) {
 	t.Parallel()
 	f := newFirm(t)
 	caller, bob := f.line(""), f.line("bob")
-	caller.calls(bob)
+	caller.connect(bob, true) // a call whose answer is not acknowledged yet gets no credit
 	proceed := f.offerCaller()
 	offered := time.Now()
 	f.lastHeard.Store(&offered)
