@@ -3,7 +3,10 @@ package callflow
 import (
 	"context"
 	"errors"
+	"fmt"
+	"net"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -104,18 +107,64 @@ func hangUpInSlowHandover(t *testing.T, after time.Duration) {
 		f.lastHeard.Store(nil)
 	})
 	caller.awaitRelease()
-	var x store.XDR
-	f.eventually("the new node has written the record", func() bool {
-		all := f.xdrs()
-		i := slices.IndexFunc(all, func(x store.XDR) bool { return x.Ingress.Node == "b" })
+	x := f.recordAt("b")
+	if x.Cause != store.CauseHangup || x.EndedAt.Before(earliest.Truncate(time.Millisecond)) || x.EndedAt.After(latest.Add(time.Second)) {
+		t.Errorf("the hang-up was between %v and %v: %+v", earliest, latest, x)
+	}
+}
+
+// The BYE reaches the new node before the response to its re-INVITE.
+func TestACallerHangsUpAtItsNewNode(t *testing.T) {
+	t.Parallel()
+	f := newFirm(t)
+	caller, bob := f.line(""), f.line("bob")
+	caller.connect(bob, true)
+	id := f.findCall("a", func(c *call.Call) bool { return !c.Outgoing() }).Row.ID
+	proceed := f.offerCaller()
+	caller.set(func() {
+		close(proceed)
+		var d *signaling.Dialog
+		f.eventually("the new node has the dialog", func() bool {
+			if c := f.nodes["b"].engine.Node.Calls.Get(id); c != nil {
+				d = c.Leg.Dialog()
+			}
+			return d != nil
+		})
+		f.sendBye(d.State(), "b")
+		receive(f, d.Done(), "the BYE arrives")
+	})
+	if end := receive(f, bob.ended, "bob is released"); !strings.Contains(end.Reason, string(store.CauseHangup)) {
+		t.Errorf("bob is released with %s", end.Reason)
+	}
+	f.nothingLeft()
+	if x := f.recordAt("b"); x.Cause != store.CauseHangup || x.Provisional {
+		t.Errorf("%+v", x)
+	}
+}
+
+// sendBye sends a node the BYE of the peer of one of its dialogs.
+func (p *pair) sendBye(d signaling.DialogState, node string) {
+	conn, err := net.Dial("udp", p.nodes[node].sip.Addrs()[0].Addr.String())
+	p.must(err)
+	defer conn.Close()
+	_, err = fmt.Fprintf(conn, "BYE sip:%s SIP/2.0\r\nVia: SIP/2.0/UDP %s;branch=z9hG4bKbye\r\nMax-Forwards: 70\r\n"+
+		"From: <sip:a@test>;tag=%s\r\nTo: <sip:b@test>;tag=%s\r\nCall-ID: %s\r\nCSeq: %d BYE\r\nContent-Length: 0\r\n\r\n",
+		conn.RemoteAddr(), conn.LocalAddr(), d.RemoteTag, d.LocalTag, d.CallID, d.RemoteCSeq+1)
+	p.must(err)
+}
+
+// recordAt waits for a usage record of a node.
+func (p *pair) recordAt(node string) (x store.XDR) {
+	p.Helper()
+	p.eventually("node "+node+" has written a record", func() bool {
+		all := p.xdrs()
+		i := slices.IndexFunc(all, func(x store.XDR) bool { return x.Ingress.Node == node })
 		if i >= 0 {
 			x = all[i]
 		}
 		return i >= 0
 	})
-	if x.Cause != store.CauseHangup || x.EndedAt.Before(earliest.Truncate(time.Millisecond)) || x.EndedAt.After(latest.Add(time.Second)) {
-		t.Errorf("the hang-up was between %v and %v: %+v", earliest, latest, x)
-	}
+	return x
 }
 
 // handOverAndHangUp moves the only call from a to c, where it is resumed. Its BYE arrives at a, whose offer then ends with result.

@@ -19,6 +19,15 @@ type LostParty struct {
 	Participant store.ParticipantID `json:"Participant"`
 	// Outage is as in Parting. The link between the parties' nodes may be back before this report.
 	Outage time.Duration `json:"Outage,omitzero"`
+	// HungUp is set for a hang-up in a short interruption, such as a handover. The other party is then released as after any hang-up.
+	HungUp bool `json:"HungUp,omitzero"`
+}
+
+func (p LostParty) cause() store.ReleaseCause {
+	if p.HungUp {
+		return store.CauseHangup
+	}
+	return store.CausePeerLost
 }
 
 // lostBridges has the rooms of such bridges. The host's lock guards it.
@@ -51,7 +60,7 @@ func (h *Host) LoseParty(p LostParty) error {
 		over = c.policy.TwoParty
 		_ = c.command(func(r *roster.Roster, now time.Time) (events []roster.Event, _ error) { // fails if it has ended
 			if c.policy.TwoParty {
-				if events = r.LoseParty(now, p.Participant); len(events) > 0 {
+				if events = r.LoseParty(now, p.Participant, p.cause()); len(events) > 0 {
 					c.parting.Outage = p.Outage
 				}
 				over = r.Ended() || len(events) > 0

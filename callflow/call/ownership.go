@@ -72,6 +72,9 @@ func (f *Failover) facts() ownership.Facts {
 	}
 	if f.takeover != nil {
 		facts.Predecessor = c.Node.Replication.predecessor(f.takeover.saved)
+		if _, got := f.takeover.bye(); got { // a tentative dialog does not tell the leg
+			e.HungUp = true
+		}
 	}
 	return facts
 }

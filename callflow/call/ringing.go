@@ -3,6 +3,7 @@ package call
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -69,18 +70,25 @@ type ringing struct {
 // dials makes dial save each INVITE that it sends.
 func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, req signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
+		var last atomic.Pointer[signaling.PendingInvite]
 		if also := req.Pending; r.call.Node.Replication.Custody != nil {
 			req.Pending = func(invite signaling.PendingInvite) {
 				if also != nil {
 					also(invite)
 				}
+				last.Store(&invite)
 				r.save(invite)
 			}
 			f := &r.call.Failover
 			req.BeforeACK = func() { f.awaitCommit(&f.answering.saved, nil) }
 		}
 		// Without any response, a cancelled INVITE lasts until its timeout. The callee's lamp must not blink for that long.
-		defer context.AfterFunc(ctx, func() { r.call.Node.Activity.Remove(r.call.Row.ID) })()
+		defer context.AfterFunc(ctx, func() {
+			r.call.Node.Activity.Remove(r.call.Row.ID)
+			if invite := last.Load(); invite != nil && r.call.Failover.address().Missing {
+				r.terminateWithoutAddress(*invite)
+			}
+		})()
 		return dial(ctx, req, h)
 	}
 }
@@ -133,28 +141,6 @@ func (r *ringing) terminate(s *Snapshot) {
 		c.Log().Warn("failover: the endpoint of a ringing call cannot be reached", "of", s.Call.Node.Node, "error", err)
 	}
 	c.Step("take-over", outcome, detail)
-}
-
-// endWithoutAddress ends an inbound call whose service address is gone. The response of its own transaction cannot be sent from
-// there, so the node sends another one from its own address.
-func (r *ringing) endWithoutAddress() {
-	c, d := r.call, r.call.Leg.Dialog()
-	if d == nil {
-		return
-	}
-	invite, pending := d.Pending()
-	if !pending {
-		return
-	}
-	c.Step("take-over", Failed, "this node has lost the call's service address before the answer; the call is ended")
-	c.Release(store.CauseNodeFailure)
-	c.Node.Tasks.Go("failover", func() {
-		ctx, cancel := context.WithTimeout(context.Background(), terminateTimeout)
-		defer cancel()
-		if err := c.Node.Legs.Terminate(ctx, invite); err != nil {
-			c.Node.Logger.Warn("the caller of a ringing call cannot be reached without its service address", "call", c.Row.ID, "error", err)
-		}
-	})
 }
 
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.

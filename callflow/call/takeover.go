@@ -61,6 +61,7 @@ type takeover struct {
 	// The best route at the last attempt, the route that it took, and its result.
 	best, used PhoneFlow
 	err        error
+	endedAt    time.Time
 	scouted    atomic.Pointer[string] // another node that reaches the next hop
 }
 
@@ -120,6 +121,7 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 			t.saved.Dialog.LocalCSeq += signaling.ArrivalLeap
 		}
 		result := t.attempt(e.Until)
+		t.endedAt = t.call.Now()
 		if result.Response != ownership.NoResponse {
 			t.creditOldNode()
 		}
@@ -131,29 +133,17 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.Resume:
 		t.reached()
 	case ownership.GiveUp:
-		t.unreached(e.HungUp)
+		if bye, got := t.bye(); got {
+			t.endByBye(bye)
+		} else {
+			t.unreached(e.HungUp)
+		}
 	case ownership.Terminate:
 		f.ringing.terminate(t.saved)
 	case ownership.ReportUnmigrated:
 		t.unmigrated(e)
 	}
 	return nil
-}
-
-// creditOldNode follows a response of the endpoint. A node that offers a call serves it until then, so that time is no outage.
-func (t *takeover) creditOldNode() {
-	c, s := t.call, t.saved
-	if !s.Serving || s.Absent > 0 || s.Answering != nil {
-		return
-	}
-	until := c.Now()
-	if r := c.Node.Replication; !r.predecessor(s).Alive {
-		until = Earliest(until, r.signs(s).Last())
-	}
-	if served := (Served{c.Failover.lastAlive, Earliest(until, t.began.Add(ownership.OfferTime))}); served.Until.After(served.Since) {
-		c.Failover.lastAlive = served.Until
-		c.broadcast(served)
-	}
 }
 
 func (t *takeover) reached() {

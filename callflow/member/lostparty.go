@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
@@ -66,6 +67,7 @@ func (o *outage) forwardEnd() {
 		m.released = nil
 		if m.route.hasPeer() && (r.Cause == store.CauseHangup || r.Cause == store.CausePeerLost) {
 			party := lostParty{room: *m.room, id: m.route.participant, since: r.At.Add(-r.Outage), handedOver: true}
+			party.hungUp = r.Cause == store.CauseHangup
 			s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
 		}
 	default:
@@ -77,6 +79,8 @@ type lostParty struct {
 	room  conference.Spec
 	id    store.ParticipantID
 	since time.Time
+	// hungUp is set if its call has ended normally.
+	hungUp bool
 	// lostSite is set if the party is only known from the copy of that site.
 	lostSite string
 	// handedOver makes a stopping node send the report too. The stop waits until it has succeeded, or failed once.
@@ -139,6 +143,7 @@ func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assig
 	defer cancel()
 	where, err := s.config.Locator.Main(ctx, party.room.Room, over)
 	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
+	report.HungUp = party.hungUp && report.Outage < ending.MinOutage
 	switch {
 	case err != nil:
 		return where, err

@@ -126,7 +126,13 @@ func (o *outage) lingers() bool {
 
 func (o *outage) lasts() bool { return !o.since.IsZero() && o.back.IsZero() }
 
-func (o *outage) begin(at time.Time) { o.since, o.back = call.Earliest(o.since, at), time.Time{} }
+// begin continues the last outage, unless the caller was back for steadyTime. The next tick may not have noted that yet.
+func (o *outage) begin(at time.Time) {
+	if !o.back.IsZero() && at.Sub(o.back) >= steadyTime {
+		o.since = time.Time{}
+	}
+	o.since, o.back = call.Earliest(o.since, at), time.Time{}
+}
 
 // due shortens the ticks during an outage, whose end may have to pass through several calls, a tick for each.
 func (o *outage) due() time.Time {
@@ -224,7 +230,7 @@ func (o *outage) left(cause store.ReleaseCause) {
 	}
 	cancelled := m.Policy().TwoParty && !m.call.Outgoing() && !m.call.Answered() && !m.call.Active() // its callee may have joined just now
 	if !since.IsZero() && (o.hadPeer() || cancelled) && !transferred && m.route.where.Kind == store.KindMain {
-		party := lostParty{room: *m.room, id: m.route.participant, since: since}
+		party := lostParty{room: *m.room, id: m.route.participant, since: since, hungUp: cause == store.CauseHangup}
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
 }

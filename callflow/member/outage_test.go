@@ -113,3 +113,15 @@ func TestAnOutageEndsWhenTheLinkCameBack(t *testing.T) {
 		}
 	}
 }
+
+// The two parties of a call are handed over one after the other.
+func TestAnOutageAfterASteadyTimeIsANewOne(t *testing.T) {
+	first := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	for pause, continues := range map[time.Duration]bool{steadyTime - time.Millisecond: true, steadyTime: false} {
+		o := outage{since: first, back: first.Add(10 * time.Millisecond)}
+		o.begin(o.back.Add(pause))
+		if o.since.Equal(first) != continues || !o.lasts() {
+			t.Errorf("after %v: since %v, back %v", pause, o.since, o.back)
+		}
+	}
+}

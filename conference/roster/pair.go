@@ -84,11 +84,11 @@ func (s *step) endIfAbandoned() {
 
 // LoseParty ends a bridge because the call of a party has ended during an outage. A transferor that is replaced, or about to be, does
 // not count: its node may have failed before it had recorded the end of that call.
-func (r *Roster) LoseParty(now time.Time, id store.ParticipantID) []Event {
+func (r *Roster) LoseParty(now time.Time, id store.ParticipantID, cause store.ReleaseCause) []Event {
 	s := r.step(now, By{})
 	replaced := r.Member(id) == nil && (len(r.members) > 1 || r.leftBehind)
 	if !r.ended && !r.transfer.pending && !replaced {
-		s.end(store.CausePeerLost)
+		s.end(cause)
 	}
 	return s.events
 }

@@ -20,16 +20,16 @@ func TestBridgeEndsWithEitherParty(t *testing.T) {
 		{"loses its node", func(r *Roster) { r.Leave(began, "b", store.CauseNodeFailure, By{}) }, peerTime, store.CausePeerLost},
 		{"falls silent", func(r *Roster) { r.Leave(began, "b", store.CauseMediaTimeout, By{}) }, 0, ""},
 		{"is ended by a stop", func(r *Roster) { r.Leave(began, "b", store.CauseShutdown, By{}) }, 0, ""},
-		{"is reported lost", func(r *Roster) { r.LoseParty(began, "b") }, 0, ""},
+		{"is reported lost", func(r *Roster) { r.LoseParty(began, "b", store.CausePeerLost) }, 0, ""},
 		{"is reported lost after its seat", func(r *Roster) {
 			r.Leave(began, "b", store.CauseNodeFailure, By{})
-			r.LoseParty(began, "b")
+			r.LoseParty(began, "b", store.CausePeerLost)
 		}, 0, ""},
 		{"is reported lost after a transfer", func(r *Roster) {
 			r.Leave(began, "b", store.CauseLeft, By{})
-			r.LoseParty(began, "b")
+			r.LoseParty(began, "b", store.CausePeerLost)
 			_, _ = r.Join(began, "c", store.RoleSpeaker, "c")
-			r.LoseParty(began, "b")
+			r.LoseParty(began, "b", store.CausePeerLost)
 		}, -1, ""},
 		{"comes back", func(r *Roster) {
 			r.Leave(began, "b", store.CauseMoved, By{})

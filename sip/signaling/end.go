@@ -42,6 +42,8 @@ type End struct {
 	Cause  Cause
 	Status int    // of the response that told, for CauseGone; else 0
 	Reason string // the peer's Reason header field, as it came (RFC 3326)
+	// PassedOn is set for a BYE that another node has received.
+	PassedOn bool
 }
 
 func (e End) String() string {

@@ -118,7 +118,7 @@ func (s *Strays) Serve(r StrayRequest) (found bool) {
 		(d.state.TLSName == "" || r.Encrypted)
 	d.mu.Unlock()
 	if found && r.Method == "BYE" {
-		d.finish(End{By: ByPeer, Cause: CauseBye, Reason: r.Reason}, false)
+		d.finish(End{By: ByPeer, Cause: CauseBye, Reason: r.Reason, PassedOn: true}, false)
 	}
 	return found
 }
