@@ -2,6 +2,7 @@ package call
 
 import (
 	"errors"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -36,8 +37,24 @@ func (t *takeover) bye() (_ signaling.End, got bool) {
 	return end, end.By == signaling.ByPeer && end.Cause == signaling.CauseBye && !(end.PassedOn && t.saved.Serving)
 }
 
+// giveUp ends a call whose endpoint has not accepted this node. hungUp is set if the endpoint has denied the call, or sent a BYE.
+func (t *takeover) giveUp(hungUp bool) {
+	n, s := t.call.Node, t.saved
+	switch bye, got := t.bye(); {
+	case got:
+		t.endByBye(bye, t.endedAt)
+	case hungUp && s.Handover == ownership.ForAddress && n.Legs.Ports.Service.Has(s.ServiceAddress): // the BYE has crossed the move
+		t.endByBye(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseBye}, t.began)
+	default:
+		t.unreached(hungUp)
+		if hungUp && s.Serving && n.Replication.predecessor(s).Alive { // that node has had the BYE, or it would have taken the call back
+			t.outcome = withdrawn
+		}
+	}
+}
+
 // endByBye ends the call as any other whose endpoint hangs up.
-func (t *takeover) endByBye(bye signaling.End) {
+func (t *takeover) endByBye(bye signaling.End, at time.Time) {
 	c, s := t.call, t.saved
 	t.outcome = moved
 	if s.Stay != nil {
@@ -45,5 +62,5 @@ func (t *takeover) endByBye(bye signaling.End) {
 	}
 	c.Charge.takenOver()
 	c.Step("take-over", OK, s.origin())
-	legEvents{c}.Ended(bye, t.endedAt)
+	legEvents{c}.Ended(bye, at)
 }

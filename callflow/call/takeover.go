@@ -133,11 +133,7 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.Resume:
 		t.reached()
 	case ownership.GiveUp:
-		if bye, got := t.bye(); got {
-			t.endByBye(bye)
-		} else {
-			t.unreached(e.HungUp)
-		}
+		t.giveUp(e.HungUp)
 	case ownership.Terminate:
 		f.ringing.terminate(t.saved)
 	case ownership.ReportUnmigrated:
