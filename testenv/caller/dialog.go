@@ -47,7 +47,7 @@ func (c *Call) open(ctx context.Context) error {
 		c.mu.Lock()
 		c.refuseACK(invite, res)
 		credentials, asked := authorize(invite, res, c.dial.User, c.dial.Password)
-		if try > 0 || !asked {
+		if !asked || !mayAnswer(res, try) {
 			c.mu.Unlock()
 			return &Refused{"INVITE", res.StatusCode, res.Reason}
 		}

@@ -31,6 +31,37 @@ func register(t *testing.T) (line *Line, p *peer) {
 	return line, p
 }
 
+func TestOnlyAStaleChallengeIsAnsweredAgain(t *testing.T) {
+	for _, stale := range []bool{true, false} {
+		p, phone := newPeer(t), newPhone(t)
+		registered := during(func() error {
+			_, err := phone.Register(soon(t), Account{Server: addressOf(p.sip), User: "ann", Password: "secret", Tone: 620})
+			return err
+		})
+		r := p.expect(sip.REGISTER)
+		challenge := func(value string) {
+			res := sip.NewResponseFromRequest(r, 401, "Unauthorized", nil)
+			res.AppendHeader(sip.NewHeader("WWW-Authenticate", `Digest realm="conclave", algorithm=MD5, `+value))
+			p.send(res.String())
+		}
+		next := func() {
+			for last := r.CSeq().SeqNo; r.CSeq().SeqNo == last; {
+				r = p.expect(sip.REGISTER)
+			}
+		}
+		challenge(`nonce="1"`)
+		next()
+		challenge(fmt.Sprintf(`nonce="2", stale=%t`, stale))
+		if stale {
+			next()
+			p.respond(r, 200, "OK", "")
+		}
+		if err := <-registered; (err == nil) != stale {
+			t.Errorf("stale=%t: %v", stale, err)
+		}
+	}
+}
+
 // write sends a request to the line. to is the To header, and rest the further headers.
 func (p *peer) write(from *net.UDPConn, method string, cseq int, callID, to, rest, body string) {
 	p.t.Helper()

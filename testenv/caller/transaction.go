@@ -108,7 +108,11 @@ func (p *Phone) authorized(ctx context.Context, user, password string, build fun
 	if err != nil {
 		return nil, err
 	}
-	if credentials, challenged := authorize(r, res, user, password); challenged {
+	for try := 0; mayAnswer(res, try); try++ {
+		credentials, challenged := authorize(r, res, user, password)
+		if !challenged {
+			break
+		}
 		r, to = build()
 		r.AppendHeader(credentials)
 		if res, err = p.request(ctx, to, r); err != nil {
@@ -119,6 +123,20 @@ func (p *Phone) authorized(ctx context.Context, user, password string, build fun
 		return nil, &Refused{string(r.Method), res.StatusCode, res.Reason}
 	}
 	return res, nil
+}
+
+// maxChallenges bounds the challenges that are answered for one request.
+const maxChallenges = 3
+
+// mayAnswer reports whether a challenge is to be answered after so many others. A further one refuses the password, unless it says
+// that the nonce was stale (RFC 7616 section 3.3), as when a service address has moved to another node.
+func mayAnswer(res *sip.Response, answered int) bool {
+	stale := slices.ContainsFunc(slices.Concat(res.GetHeaders("WWW-Authenticate"), res.GetHeaders("Proxy-Authenticate")),
+		func(h sip.Header) bool {
+			challenge, err := digest.ParseChallenge(h.Value())
+			return err == nil && challenge.Stale
+		})
+	return answered == 0 || stale && answered < maxChallenges
 }
 
 // authorize answers the first challenge that it can (RFC 3261 section 22).
