@@ -127,3 +127,19 @@ func TestFlapDampingDelaysOnlyTheMergeOfARoom(t *testing.T) {
 		}
 	}
 }
+
+// The INVITE to a mobile beyond a cut arrives after the node has given it up, so its CANCEL follows at once.
+func TestACutExplainsThatAMobileStopsRinging(t *testing.T) {
+	for _, cut := range []bool{true, false} {
+		r := played(t, "bob dials ann", model.Endpoint{Name: "bob", Customer: "acme", Node: "b-1"},
+			model.Endpoint{Name: "cell", Node: "a-1"}, model.Endpoint{Name: "ann", Customer: "acme", Node: "b-1", Mobile: "cell"})
+		e := &r.Users.Episodes[0]
+		e.Legs[2].Nodes, e.Loss = []string{"b-1"}, &history.CallLoss{At: at(1), Leg: 2, Reason: "CANCEL"}
+		if cut {
+			withFault("cut", -20, 0.5, "a", "b")(&r, nil)
+		}
+		if got := newWorld(r, Budgets{}).newDay().steps().Broken; len(got) == 0 != cut {
+			t.Errorf("with a cut: %t: %+v", cut, got)
+		}
+	}
+}

@@ -46,7 +46,7 @@ func (w *world) newDay() day {
 			used = append(append(used, s.siteOfParty(party)), s.refugeOf(party)...)
 		}
 		for _, l := range s.Legs {
-			used = append(used, s.sitesOf(l)[1:]...)
+			used = append(used, s.sitesOf(l)...) // a mobile rings although no step names it
 		}
 		for _, site := range used {
 			if !slices.Contains(s.at.sites, site) {
