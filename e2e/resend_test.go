@@ -12,15 +12,27 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// lossySockets drops what a page's WebSockets send while lose.sent is set, and what they receive while lose.received is.
+// lossySockets drops what a page's WebSockets send while lose.sent is set, and what they receive while lose.received is. As with TCP,
+// nothing follows a loss in the same direction of a socket.
 const lossySockets = `{
 	window.lose = {};
 	window.WebSocket = class extends WebSocket {
 		constructor(...args) {
 			super(...args);
-			this.addEventListener('message', event => lose.received && event.stopImmediatePropagation());
+			lose.socket = this;
+			this.addEventListener('message', event => (this.deaf ||= lose.received) && event.stopImmediatePropagation());
 		}
-		send(data) { if (!lose.sent) super.send(data); }
+		send(data) { if (!(this.mute ||= lose.sent)) super.send(data); }
+	};
+}`
+
+// slowAnswers makes a page apply an SDP answer as slowly as a busy computer does. The node repeats its 200 meanwhile, and gets an ACK for
+// that. So the first update arrives before the page has confirmed the dialog.
+const slowAnswers = `{
+	const apply = RTCPeerConnection.prototype.setRemoteDescription;
+	RTCPeerConnection.prototype.setRemoteDescription = async function (description) {
+		await new Promise(resolve => setTimeout(resolve, 2000));
+		return apply.call(this, description);
 	};
 }`
 
@@ -71,8 +83,27 @@ func TestCommandsOutliveANetworkOutage(t *testing.T) {
 	ben.Shows("Connecting…")
 	command(t, ctx, n, "conferences", "breakout", "Jury", "1", "--distribute")
 	ben.Evaluate("lose.sent = false")
-	ben.Shows("Your message was not sent")
+	ben.Shows("Your message was not sent", "You are now in: Room 1")
 	ben.Holds("document.querySelector('#chat-text').value === 'for the main room'")
+}
+
+// Nothing changes in this meeting, so the page gets no update after the first one of its new dialog.
+func TestCommandsAreSentAfterASlowReconnect(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 5*time.Minute)
+	n := startNode(t, ctx)
+	addJury(t, ctx, n)
+	ben := browser.Speaking(t, tone.Caller(1))
+	ben.OnLoad(lossySockets + slowAnswers)
+	joinBy(ben, linkTo(t, ctx, n, "Jury", "--role", "host", "--name", "Ben"))
+	ben.Click("main", "Mute")
+	ben.Click("main", "Chat")
+	ben.Shows("You are in.", "Unmute", "Messages go to everybody")
+	ben.Evaluate("lose.socket.close()")
+	ben.Shows("Connecting…")
+	ben.Shows("You are in.")
+	ben.Type("#chat-text", "first\rsecond\r")
+	hasChat(ben, "first", "second")
 }
 
 // The next node has no receipt of the message, and the focus recognizes it.

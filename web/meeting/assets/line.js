@@ -15,7 +15,7 @@ const retryAfter = 300;
 const thrift = 'usedtx=1;maxplaybackrate=16000'; // wideband, and nothing in silence: a node holds several times as many
 const giveUpAfter = 60000; // the node has let the caller go by then
 
-/** Line is one stay in a room. It tells by events: news, audio, confirmed, video, away, and last of all over. */
+/** Line is one stay in a room. It tells by events: dialing, news, audio, confirmed, video, away, and last of all over. */
 export class Line extends EventTarget {
   #seat = crypto.randomUUID();
   #wanted;
@@ -82,6 +82,7 @@ export class Line extends EventTarget {
   #tell(type, detail) { this.dispatchEvent(new CustomEvent(type, { detail })); }
 
   #dial() {
+    this.#tell('dialing');
     const socket = new Socket(this.#servers.next(), socketTimes);
     const agent = createAgent(socket, { uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name });
     const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#grant) };

@@ -155,7 +155,8 @@ export class Meeting {
     const line = this.#line = new Line({ ...wanted, microphone });
     const outbox = this.#outbox = new Outbox(body => line.wish(body), (command, error) => this.#fail(command, { error }), unsent);
     this.#name = wanted.name;
-    listen(line, 'confirmed', () => outbox.setReceiver(undefined)); // the new dialog may be with another node
+    // Commands wait for the new dialog's first update, which may come from another node, and before the event confirmed.
+    listen(line, 'dialing', () => outbox.setReceiver(undefined));
     listen(line, 'confirmed', () => { this.#reportedStatus = ''; });
     this.quality = new Quality(() => line.connection, () => {
       this.#reportStatus();

@@ -38,7 +38,7 @@ export function moderationView({ meeting, panels }) {
     meeting.command('call', { number });
   });
   meeting.on('result', result => {
-    if (result.do === 'call' && !result.error) toast(t('people.joined', { name: result.number ?? '' }));
+    if (result.do === 'call') toast(result.error ? '' : t('people.joined', { name: result.number ?? '' }));
   });
   element('end').addEventListener('click', async () => {
     if (await confirmed(t('moderation.end-question'), t('moderation.end-confirm'))) meeting.command('end');

@@ -4,22 +4,34 @@ import { element, setText } from '../dom.js';
 import { lookUp, t } from '../i18n.js';
 
 const toastDuration = 7000; // ms
-let toastTimer = 0;
 
-/** @param {string} text is shown for some seconds */
-export function toast(text) {
-  setText(element('toast'), text);
-  clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => setText(element('toast'), ''), toastDuration);
+/**
+ * @param {string} id of an element
+ * @returns {(text: string) => void} shows a text there for some seconds, in place of the previous one
+ */
+function toaster(id) {
+  let timer = 0;
+  return text => {
+    setText(element(id), text);
+    clearTimeout(timer);
+    timer = setTimeout(() => setText(element(id), ''), toastDuration);
+  };
 }
+
+export const toast = toaster('toast');
+/** A failed command has a place of its own, so that no other notice replaces it before it is read. */
+const errorToast = toaster('error-toast');
 
 /** @param {import('../main.js').Page} page */
 export function statusView({ meeting, devices }) {
   devices.addEventListener('problem', () => meeting.entered && devices.problem && toast(t(devices.problem)));
   meeting.on('result', ({ error, text, number }) => {
-    if (error) toast((number ? `${number}: ` : '') + (lookUp(`error.${error}`) ?? text ?? t('error.failed')));
+    if (error) errorToast((number ? `${number}: ` : '') + (lookUp(`error.${error}`) ?? text ?? t('error.failed')));
   });
-  meeting.on('end', () => toast(''));
+  meeting.on('end', () => {
+    toast('');
+    errorToast('');
+  });
 
   return () => {
     const { self, count, entered } = meeting;
