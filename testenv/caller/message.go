@@ -31,7 +31,7 @@ type inbox struct {
 func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body string, headers ...string) (*sip.Response, error) {
 	a := l.Account()
 	d := l.phone.newDialog(a.User, target, a.Server)
-	build := func() *sip.Request {
+	build := func() (*sip.Request, netip.AddrPort) {
 		r := d.newRequest(method)
 		for _, h := range headers {
 			name, value, _ := strings.Cut(h, ": ")
@@ -39,20 +39,9 @@ func (l *Line) Send(ctx context.Context, method sip.RequestMethod, target, body 
 			r.AppendHeader(sip.NewHeader(name, value))
 		}
 		r.SetBody([]byte(body))
-		return r
+		return r, d.next
 	}
-	r := build()
-	res, err := l.phone.request(ctx, d.next, r)
-	if err != nil {
-		return nil, err
-	}
-	credentials, challenged := authorize(r, res, a.login(), a.Password)
-	if !challenged {
-		return res, nil
-	}
-	r = build()
-	r.AppendHeader(credentials)
-	return l.phone.request(ctx, d.next, r)
+	return l.phone.answerChallenges(ctx, a.login(), a.Password, build)
 }
 
 // Text sends an instant message, and fails unless it gets a status.

@@ -100,9 +100,20 @@ func (p *Phone) takeResponse(r *sip.Response) {
 	}
 }
 
-// authorized sends a request other than INVITE, and again with credentials if it is challenged. build returns each request with its
-// destination. A refusal is a [*Refused].
-func (p *Phone) authorized(ctx context.Context, user, password string, build func() (*sip.Request, netip.AddrPort)) (*sip.Response, error) {
+// requestBuilder returns a new request with its destination.
+type requestBuilder func() (*sip.Request, netip.AddrPort)
+
+// authorized is answerChallenges for a request that must succeed. A refusal is a [*Refused].
+func (p *Phone) authorized(ctx context.Context, user, password string, build requestBuilder) (*sip.Response, error) {
+	res, err := p.answerChallenges(ctx, user, password, build)
+	if err == nil && res.StatusCode >= 300 {
+		return nil, &Refused{string(res.CSeq().MethodName), res.StatusCode, res.Reason}
+	}
+	return res, err
+}
+
+// answerChallenges sends a request other than INVITE, and again with credentials if it is challenged. It returns the final response.
+func (p *Phone) answerChallenges(ctx context.Context, user, password string, build requestBuilder) (*sip.Response, error) {
 	r, to := build()
 	res, err := p.request(ctx, to, r)
 	if err != nil {
@@ -118,9 +129,6 @@ func (p *Phone) authorized(ctx context.Context, user, password string, build fun
 		if res, err = p.request(ctx, to, r); err != nil {
 			return nil, err
 		}
-	}
-	if res.StatusCode >= 300 {
-		return nil, &Refused{string(r.Method), res.StatusCode, res.Reason}
 	}
 	return res, nil
 }
