@@ -42,7 +42,7 @@ type (
 	GiveUp struct{ HungUp bool }
 	// Terminate ends a call that was ringing at a lost node, free of charge.
 	Terminate struct{}
-	// EndRinging ends a call that rings at this node, and whose caller no longer reaches it.
+	// EndRinging ends a call that rings at this node, and whose caller cannot reach the node.
 	EndRinging struct{}
 )
 
