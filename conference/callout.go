@@ -33,10 +33,18 @@ type CallOut struct {
 	// nobody waits for the call.
 	Failed func(store.Ending)
 	Over   <-chan struct{}
-	// Q850 returns the cause with which the requester has hung up, once Over is closed. It may be nil.
-	Q850 func() store.Q850
+	// Waiter is the requester's call, or nil.
+	Waiter Waiter
 	// Transfer is set for the call of a transfer. Only Room and Over are set besides.
 	Transfer *TransferCall
+}
+
+// Waiter is a call that waits for another one. It tells why it has stopped waiting. Any goroutine may use it.
+type Waiter interface {
+	// HangupCause returns the cause with which its endpoint has hung up, or 0.
+	HangupCause() store.Q850
+	// Unreachable reports whether its node has ended it because its endpoint could not reach the node.
+	Unreachable() bool
 }
 
 const (

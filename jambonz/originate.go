@@ -26,7 +26,7 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	state.Choose(r.To)
 	in := outbound.Invitation{
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
-		Actor: r.Actor, Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel,
+		Actor: r.Actor, Over: r.Over, Reason: outbound.CancelReason(c, r.AnsweredElsewhere), Parallel: r.Parallel,
 		App:     appState(&state, call.Readable(r.Name), r.Headers),
 		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: c.Progress()},
 	}

@@ -79,7 +79,8 @@ type Stay struct {
 	Secondary bool
 	// VoiceCall is set if the stay is for the call itself, which every node charges from the answer.
 	VoiceCall bool
-	// Unused is set if the conference has not admitted the caller, or if an extra service was never delivered.
+	// Unused is set if the conference has not admitted the caller, if an extra service was never delivered, or if a failure of ours
+	// has taken the caller from a user's mobile before that accepted the call.
 	Unused bool
 	// LastUsed is when an extra service was last delivered.
 	LastUsed time.Time

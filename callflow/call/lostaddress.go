@@ -12,6 +12,10 @@ import (
 // maxTerminations lets the attempts to end such a transaction last about as long as a CANCEL is repeated.
 const maxTerminations = 6
 
+// Unreachable reports whether the call was ended before its answer because its service address was gone. Its caller may have
+// cancelled it seconds earlier. Any goroutine may call it.
+func (c *Call) Unreachable() bool { return c.Failover.ringing.unreachable.Load() }
+
 // endWithoutAddress ends an inbound call whose service address is gone.
 func (r *ringing) endWithoutAddress() {
 	c, d := r.call, r.call.Leg.Dialog()
@@ -23,6 +27,7 @@ func (r *ringing) endWithoutAddress() {
 		return
 	}
 	c.Step("take-over", Failed, "this node has lost the call's service address before the answer; the call is ended")
+	r.unreachable.Store(true)
 	c.Release(store.CauseNodeFailure)
 	invite.Dialog = nil // no answer was sent, so no BYE is needed
 	r.terminateWithoutAddress(invite)

@@ -64,7 +64,8 @@ type ringing struct {
 	stay  *billing.Stay
 	steps int64
 
-	remindedAt time.Time // see remind
+	remindedAt  time.Time   // see remind
+	unreachable atomic.Bool // see Call.Unreachable
 }
 
 // dials makes dial save each INVITE that it sends.

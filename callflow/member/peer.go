@@ -78,7 +78,7 @@ func (m *Member) callPeer(a conference.Admission) {
 	c, p := m.call, new(peerCall)
 	m.peer = peerWait{ringing: true, call: p, until: c.Now().Add(c.Party.Emergency.Timeout(c.Node.RingTime))}
 	want := conference.PeerCall(a.Room, a.Participant, a.Caller)
-	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, c.Progress()
+	want.Over, want.Waiter, want.Progress = p.cancelled.Done(), c, c.Progress()
 	want.Answered, want.Room.Forward.AudioCodec = c.Answered(), m.Identity.Codecs()
 	want.User = c.Charge.User().Name
 	if w, found := call.Find[PeerWatcher](c); found {

@@ -23,7 +23,7 @@ func (d *Dialer) invitationOf(want conference.CallOut) Invitation {
 	in := Invitation{
 		Room: want.Room, Origin: dialplan.FromRoom, To: dialplan.Number(want.Number), By: "the room",
 		Inviter: want.Name, InviterNumber: d.InviterNumber(want.Caller), OnOutcome: want.Failed, Over: want.Over,
-		Reason: CancelReason(want.Q850, nil), passed: history{causer: want.User},
+		Reason: CancelReason(want.Waiter, nil), passed: history{causer: want.User},
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
 		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered, placed: want.Placed}

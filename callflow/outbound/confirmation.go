@@ -5,6 +5,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ivr"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -66,7 +67,7 @@ func (k *confirmation) intercept(e call.Event) (consumed bool) {
 	if k.state.Accepted {
 		return false
 	}
-	switch e.(type) {
+	switch e := e.(type) {
 	case call.Progressed: // a carrier that has timed out has taken the call off the lamp
 		k.showRinging()
 	case call.Responded:
@@ -74,6 +75,8 @@ func (k *confirmation) intercept(e call.Event) (consumed bool) {
 	case call.DTMF:
 		k.Handle(e)
 		return true
+	case call.Ending: // nobody knows for how long the caller has waited
+		e.Stay.Unused = k.attempt.in.cancelReason() == signaling.NodeLost
 	case call.Resumed: // its fork is lost, or has given it up
 		k.attempt.call.Release(store.CauseNodeFailure)
 		return true

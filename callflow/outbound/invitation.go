@@ -166,15 +166,17 @@ func (in *Invitation) notifyOutcome(e store.Ending) {
 	}
 }
 
-// CancelReason returns an Invitation.Reason. q850 returns the cause with which the caller has hung up, and elsewhere reports whether
-// a parallel call was answered. Either may be nil.
-func CancelReason(q850 func() store.Q850, elsewhere func() bool) func() signaling.Reason {
+// CancelReason returns an Invitation.Reason for the call of a caller. elsewhere reports whether a parallel call was answered. Either
+// may be nil.
+func CancelReason(caller conference.Waiter, elsewhere func() bool) func() signaling.Reason {
 	return func() signaling.Reason {
 		switch {
 		case elsewhere != nil && elsewhere():
 			return answeredElsewhere
-		case q850 != nil && q850() != 0:
-			return signaling.Reason{Protocol: signaling.ProtocolQ850, Cause: int(q850())}
+		case caller != nil && caller.Unreachable():
+			return signaling.NodeLost
+		case caller != nil && caller.HangupCause() != 0:
+			return signaling.Reason{Protocol: signaling.ProtocolQ850, Cause: int(caller.HangupCause())}
 		}
 		return signaling.Reason{}
 	}

@@ -1,4 +1,4 @@
-shows: A node loses its quorum, and so its service address, while a call there rings a mobile. The call ends, and the mobile's charge with it.
+shows: A node loses its quorum, and so its service address, while a call there rings a mobile. The call ends, and the mobile is not charged.
 sites: {a: 3}
 service-addresses: true
 users:

@@ -43,7 +43,7 @@ func (p *parked) ringBack(now time.Time) {
 	c, r := p.call, &ringBack{}
 	in := outbound.Invitation{
 		Origin: dialplan.FromTransfer, To: dialplan.User(p.state.Parker), By: "call " + string(c.Row.ID) + ", which is parked",
-		Over: r.over.Done(), Reason: outbound.CancelReason(c.HangupCause, r.retrieved.Load), Parallel: true, Delivery: outbound.DeliverBack,
+		Over: r.over.Done(), Reason: outbound.CancelReason(c, r.retrieved.Load), Parallel: true, Delivery: outbound.DeliverBack,
 	}
 	var err error
 	if in.Room, err = hairpin.Bridge(c); err != nil {
