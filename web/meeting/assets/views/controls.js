@@ -56,7 +56,7 @@ export function controlsView({ meeting, devices, toolbar }) {
   function announceChanges() {
     const { self, muted } = meeting;
     if (before.id && self.id) {
-      if (muted && !wasMuted && !devices.muted && !self.silenced) toast(t('unmute.possible'));
+      if (muted && !wasMuted && !before.muted && !devices.muted && !self.silenced) toast(t('unmute.possible'));
       if (self.moderator !== before.moderator) toast(t(self.moderator ? 'status.appointed' : 'status.dismissed'));
     }
     if ((!muted || self.silenced) && element('toast').textContent === t('unmute.possible')) toast('');
