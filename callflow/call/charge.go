@@ -121,6 +121,10 @@ func (ch *Charge) meter(now time.Time) {
 	if c := ch.call; c.Answered() && c.Party.Emergency == nil { // an unacknowledged call is free, so it must be of no use
 		ch.Interrupted(c.Leg.Presence().AwaitAnswerReceipt(), now)
 	}
+	if c := ch.call; c.Answered() && c.Leg.ServiceAddress().IsValid() {
+		quiet, _ := c.Leg.Quiet()
+		ch.noteAddress(c.Failover.address().Missing, quiet, now)
+	}
 	ch.noteReplication()
 	ch.meterGaps()
 	unserved := ch.unservedSince(now)

@@ -19,7 +19,7 @@ const (
 )
 
 // interruptions are the times in which a fault of ours has kept a call from being served: a slow failover, a stall of this node, or
-// the loss of its conference or its other party.
+// the loss of its service address, its conference or its other party.
 type interruptions struct {
 	gaps   store.Gaps              // those that are free, by this node's clock
 	latest intern.Value[store.Gap] // it may be too short so far
@@ -30,6 +30,8 @@ type interruptions struct {
 	// orphaned is since when a restored call has had no node. Unlike Failover.LastAlive it ignores the
 	// endpoint's silence, which is no fault of ours.
 	orphaned time.Time
+	// addressLost is since when the call's service address is missing, or zero.
+	addressLost time.Time
 	// By the media engine's clock: when such a call has arrived, and the end of the last stall that has been noted.
 	arrived, thawed time.Duration
 }
@@ -47,6 +49,20 @@ func (ch *Charge) Interrupted(from, until time.Time) {
 	}
 }
 
+// noteAddress follows the outages in which the call's service address is missing. quiet is the time since the endpoint's last RTP.
+func (ch *Charge) noteAddress(missing bool, quiet time.Duration, now time.Time) {
+	i := &ch.interruptions
+	if missing {
+		i.addressLost = Earliest(i.addressLost, now.Add(-min(quiet, turnLag)))
+		return
+	}
+	ch.Interrupted(i.addressLost, now)
+	i.addressLost = time.Time{}
+}
+
+// AddressLost returns since when the service address of an answered call is missing, or zero.
+func (ch *Charge) AddressLost() time.Time { return ch.interruptions.addressLost }
+
 // Interruptible is a Part that reports outages to Charge.Interrupted when they end.
 type Interruptible interface {
 	Part
@@ -56,7 +72,7 @@ type Interruptible interface {
 
 // unservedSince returns the beginning of an outage that has not ended yet, or zero.
 func (ch *Charge) unservedSince(now time.Time) time.Time {
-	since := ch.call.Leg.Presence().WithheldSince()
+	since := Earliest(ch.call.Leg.Presence().WithheldSince(), ch.AddressLost())
 	if p, found := Find[Interruptible](ch.call); found {
 		since = Earliest(since, p.UnservedSince())
 	}

@@ -23,3 +23,22 @@ func TestAnOpenOutageLastsUntilItsNodeIsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestALongTimeWithoutTheServiceAddressIsFree(t *testing.T) {
+	lost := time.Unix(1e9, 0)
+	for lasts, free := range map[time.Duration]time.Duration{5 * time.Second: 0, 15 * time.Second: 15 * time.Second} {
+		var charge Charge
+		charge.noteAddress(false, 0, lost)
+		for gone := time.Second; gone < lasts; gone += time.Second {
+			charge.noteAddress(true, gone, lost.Add(gone))
+		}
+		if got := charge.AddressLost(); !got.Equal(lost) {
+			t.Errorf("the address is missing since %v, want %v", got, lost)
+		}
+		charge.noteAddress(false, 0, lost.Add(lasts))
+		charge.noteAddress(false, 0, lost.Add(time.Hour))
+		if got := charge.interruptions.gaps.Total(); got != free || !charge.AddressLost().IsZero() {
+			t.Errorf("%v of an outage of %v are free, want %v; it lasts since %v", got, lasts, free, charge.AddressLost())
+		}
+	}
+}

@@ -33,6 +33,18 @@ func (r *ringing) endWithoutAddress() {
 	r.terminateWithoutAddress(invite)
 }
 
+// ReleaseMobile releases the answered call of a user's mobile that has not accepted it. Without the service address, the BYE goes from
+// the node's own. That would be wrong for any other answered call, because another node may be continuing it.
+func (c *Call) ReleaseMobile(cause store.ReleaseCause) {
+	r := &c.Failover.ringing
+	if last := r.mobileInvite.Load(); last != nil && c.Active() && c.Failover.address().Missing {
+		invite := *last
+		invite.Dialog = new(c.Leg.Dialog().State())
+		r.terminateWithoutAddress(invite)
+	}
+	c.Release(cause)
+}
+
 // terminateWithoutAddress sends the final response or the CANCEL from the node's own address. A NAT drops that, so a CANCEL is
 // repeated: the service address may return. Any goroutine may call it, and it does not wait.
 func (r *ringing) terminateWithoutAddress(invite signaling.PendingInvite) {

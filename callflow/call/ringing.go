@@ -66,6 +66,8 @@ type ringing struct {
 
 	remindedAt  time.Time   // see remind
 	unreachable atomic.Bool // see Call.Unreachable
+
+	mobileInvite atomic.Pointer[signaling.PendingInvite] // see Call.ReleaseMobile
 }
 
 // dials makes dial save each INVITE that it sends.
@@ -78,6 +80,9 @@ func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 					also(invite)
 				}
 				last.Store(&invite)
+				if r.call.Party.MobileOf != "" {
+					r.mobileInvite.Store(&invite)
+				}
 				r.save(invite)
 			}
 			f := &r.call.Failover

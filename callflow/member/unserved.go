@@ -42,7 +42,7 @@ func (o *outage) ourFaultBeyond() time.Time {
 
 // ourShare returns the part of ownSide that is our fault.
 func (o *outage) ourShare() time.Duration {
-	if since := o.ourFaultBeyond(); !since.IsZero() {
+	if since := call.Earliest(o.ourFaultBeyond(), o.member.call.Charge.AddressLost()); !since.IsZero() {
 		return min(o.member.call.Now().Sub(since), o.ownSide())
 	}
 	return 0

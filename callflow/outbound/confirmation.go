@@ -97,7 +97,7 @@ func (k *confirmation) await(over <-chan struct{}) {
 			return
 		}
 	}
-	c.Do(func() { c.Release(store.CauseCancelled) })
+	c.Do(func() { c.ReleaseMobile(store.CauseCancelled) })
 }
 
 func (k *confirmation) accept() {

@@ -2,10 +2,12 @@ package sites
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/chaos/check"
 	"github.com/conclave-voice/conclave/chaos/run"
 	"github.com/conclave-voice/conclave/chaos/scenario"
@@ -37,6 +39,59 @@ func TestTimeWithoutAServiceAddressIsNotBilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	runScenario(t, s, run.Budgets(s), []string{check.Records, check.Money, check.Crashes})
+}
+
+const returningQuorum = `shows: Two calls survive a long time without a service address. A third, whose mobile has answered, does not.
+sites: {a: 3}
+service-addresses: true
+users:
+  endpoints:
+    ann: acme at a-2
+    far: outside at a-2
+    tim: acme at a-2 via tcp
+    near: outside at a-2
+    uma: acme at a-2
+    bob: acme at a-2, mobile cell
+    cell: outside at a-2
+  episodes:
+    - at 1s: ann dials far, 1s, far answers, 40s, ann hangs up
+    - at 1s: tim dials near, 1s, near answers, 40s, tim hangs up
+    - at 1s: uma dials bob, 1s, cell answers, 11s, uma cancels
+lasts: 48s
+faults:
+  - at 7s for 22s: kill a-1 a-3
+expect:
+  lost: [a]
+`
+
+func TestCallsThatOutliveALostQuorumDoNotPayForIt(t *testing.T) {
+	testenv.Long(t)
+	tools.NeedNamespaces(t)
+	s, err := scenario.Parse("returning-quorum.yaml", []byte(returningQuorum))
+	if err != nil {
+		t.Fatal(err)
+	}
+	users := runScenario(t, s, run.Budgets(s), []string{check.Money, check.Crashes}).Users
+	paid := 0
+	for _, c := range users.Charges {
+		if c.Amount == 0 {
+			continue
+		}
+		paid++
+		if free := c.Ended.Sub(c.Began) - c.Lasted; free < ending.MinGap {
+			t.Errorf("only %v of the call to %s are free: %+v", free, c.Called, c)
+		}
+	}
+	if paid != 2 {
+		t.Errorf("%d calls are charged, want the two that were answered: %+v", paid, users.Charges)
+	}
+	for _, e := range users.Episodes {
+		for _, leg := range e.Legs {
+			if leg.Party == "cell" && !strings.HasPrefix(leg.End, "BYE") {
+				t.Errorf("the mobile's call ends by %q, want a BYE", leg.End)
+			}
+		}
+	}
 }
 
 // The caller waits in a conference that the Raft group does not know.
