@@ -68,7 +68,7 @@ func (c *Call) cancel(invite *sip.Request, to netip.AddrPort) {
 	}
 	r.AppendHeader(&sip.CSeqHeader{SeqNo: invite.CSeq().SeqNo, MethodName: sip.CANCEL})
 	r.SetBody(nil)
-	c.phone.send(to, r.String())
+	c.phone.sendUntilAnswered(to, r)
 }
 
 // invite is an INVITE, with an offer unless that is late. mu is held.

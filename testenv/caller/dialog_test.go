@@ -362,7 +362,8 @@ func TestRepetitionAndCancel(t *testing.T) {
 	if cancel := p.expect(sip.CANCEL); cancel.Via().Value() != first.Via().Value() {
 		t.Errorf("CANCEL %v", cancel)
 	}
-	p.respond(first, 180, "Ringing", "") // the node was stalled, and has not seen that CANCEL
+	p.respond(p.expect(sip.CANCEL), 481, "No Such Call", "") // the repetition has overtaken the INVITE at a stalled node
+	p.respond(first, 180, "Ringing", "")
 	p.expect(sip.CANCEL)
 }
 

@@ -56,12 +56,12 @@ type Phone struct {
 
 	mu       sync.Mutex
 	closed   bool
-	calls    map[string]*Call              // by Call-ID; an ended one stays a while, to answer repetitions
-	speakers map[string]*Call              // those of them whose audio is the phone's
-	waiting  map[string]chan *sip.Response // by the branch of a request
-	lines    map[string]*Line              // by user
-	gateway  *Line                         // takes the calls for all other users; may be nil
-	watching map[string]*Subscription      // by Call-ID
+	calls    map[string]*Call // by Call-ID; an ended one stays a while, to answer repetitions
+	speakers map[string]*Call // those of them whose audio is the phone's
+	waiting  map[transaction]chan *sip.Response
+	lines    map[string]*Line         // by user
+	gateway  *Line                    // takes the calls for all other users; may be nil
+	watching map[string]*Subscription // by Call-ID
 }
 
 // Open opens the socket. Close closes it.
@@ -81,7 +81,7 @@ func Open(o Options) (*Phone, error) {
 		}
 	}
 	p := &Phone{options: o,
-		calls: map[string]*Call{}, speakers: map[string]*Call{}, waiting: map[string]chan *sip.Response{},
+		calls: map[string]*Call{}, speakers: map[string]*Call{}, waiting: map[transaction]chan *sip.Response{},
 		lines: map[string]*Line{}, watching: map[string]*Subscription{}}
 	p.running, p.stop = context.WithCancel(context.Background())
 	p.parts, p.added = new(errgroup.Group), make(chan struct{}, 1)

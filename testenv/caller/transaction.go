@@ -21,16 +21,8 @@ const (
 // is one: an INVITE until any response, at growing intervals, another at T2 at most.
 // The wait ends with ctx, or after 64 T1. Over TCP and TLS it is sent once, and fails when the connection closes.
 func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) (*sip.Response, error) {
-	branch, _ := r.Via().Params.Get("branch")
-	responses := make(chan *sip.Response, 4)
-	p.mu.Lock()
-	p.waiting[branch] = responses
-	p.mu.Unlock()
-	defer func() {
-		p.mu.Lock()
-		delete(p.waiting, branch)
-		p.mu.Unlock()
-	}()
+	responses, done := p.expectResponses(r)
+	defer done()
 
 	invite, text := r.Method == sip.INVITE, r.String()
 	var (
@@ -76,15 +68,67 @@ func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) 
 	}
 }
 
+// sendUntilAnswered sends a non-INVITE request and returns. By UDP it is repeated until any response arrives.
+func (p *Phone) sendUntilAnswered(to netip.AddrPort, r *sip.Request) {
+	text := r.String()
+	if p.streams != nil {
+		p.send(to, text)
+		return
+	}
+	responses, done := p.expectResponses(r)
+	p.send(to, text)
+	p.background(func() error {
+		defer done()
+		for interval, waited := t1, t1; waited < 64*t1; waited += interval {
+			select {
+			case <-responses:
+				return nil
+			case <-p.running.Done():
+				return nil
+			case <-time.After(interval):
+				p.send(to, text)
+				interval = min(2*interval, t2)
+			}
+		}
+		return nil
+	})
+}
+
+// transaction identifies a request that the phone has sent. A CANCEL has the branch of its INVITE (RFC 3261 section 17.1.3).
+type transaction struct {
+	branch string
+	method sip.RequestMethod
+}
+
+func transactionOf(via *sip.ViaHeader, cseq *sip.CSeqHeader) transaction {
+	branch, _ := via.Params.Get("branch")
+	return transaction{branch, cseq.MethodName}
+}
+
+// expectResponses returns the channel for the responses to a request, until done is called or the request is sent anew.
+func (p *Phone) expectResponses(r *sip.Request) (responses chan *sip.Response, done func()) {
+	key := transactionOf(r.Via(), r.CSeq())
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	responses = make(chan *sip.Response, 4)
+	p.waiting[key] = responses
+	return responses, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		if p.waiting[key] == responses {
+			delete(p.waiting, key)
+		}
+	}
+}
+
 // takeResponse gives a response to the request that waits for it. The final response to
 // an INVITE is repeated until its ACK arrives, when nobody waits for it any more.
 func (p *Phone) takeResponse(r *sip.Response) {
 	if r.Via() == nil || r.CSeq() == nil || r.CallID() == nil {
 		return
 	}
-	branch, _ := r.Via().Params.Get("branch")
 	p.mu.Lock()
-	responses := p.waiting[branch]
+	responses := p.waiting[transactionOf(r.Via(), r.CSeq())]
 	p.mu.Unlock()
 	select {
 	case responses <- r:
