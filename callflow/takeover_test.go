@@ -107,6 +107,12 @@ func (k keeper) Owner(_ context.Context, call store.CallID) custody.Ownership {
 	return custody.Mine
 }
 
+func (k keeper) Exists(_ context.Context, call store.CallID) (bool, error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.states[call] != nil, nil
+}
+
 // take gives the only checkpointed call to a node, without notifying its owner.
 func (p *pair) take(ctx context.Context, by string) store.CallID {
 	// A call that has ended is forgotten a moment later.

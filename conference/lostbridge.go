@@ -21,6 +21,8 @@ type LostParty struct {
 	Outage time.Duration `json:"Outage,omitzero"`
 	// HungUp is set for a hang-up in a short interruption, such as a handover. The other party is then released as after any hang-up.
 	HungUp bool `json:"HungUp,omitzero"`
+	// Term is how often the call had failed over at the node that has given it up. Without it, the call has ended at any node.
+	Term *uint64 `json:"Term,omitempty"`
 }
 
 func (p LostParty) cause() store.ReleaseCause {

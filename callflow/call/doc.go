@@ -43,5 +43,6 @@
 //	takeover.go, reach.go    resume the call of another node, by the best route; outcomes.go counts the results
 //	handover.go              offers a call to another node in a drain, a stop or an overload
 //	stall.go                 a stall of this node, and the silence of an endpoint
+//	lostaddress.go           ends a ringing call whose service address is missing; latebye.go sends an answered call's BYE later
 //	migration.go             a call that comes from another site; siteguard.go has that site's fences
 package call

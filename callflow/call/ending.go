@@ -54,7 +54,7 @@ func (c *Call) disconnect() {
 		}
 		row.SIPStatus = status
 	}
-	c.Leg.Disconnect(signaling.ReasonFor(status, uint8(row.Q850), string(row.Cause)))
+	c.Disconnect(signaling.ReasonFor(status, uint8(row.Q850), string(row.Cause)))
 }
 
 // endDetail returns the detail of the trace's last step.

@@ -34,6 +34,8 @@ type Custody interface {
 	Confirm(call store.CallID) bool
 	// Owner asks the site whose a call of this node is.
 	Owner(ctx context.Context, call store.CallID) custody.Ownership
+	// Exists asks the site whether any node has a checkpoint of the call.
+	Exists(ctx context.Context, call store.CallID) (bool, error)
 	// Claim makes calls take over another node's call, if its checkpoint is accepted. It returns false if there is no such call.
 	Claim(ctx context.Context, calls custody.Calls, call store.CallID, accept func(state []byte) bool) (bool, error)
 }

@@ -34,7 +34,7 @@ func (r *ringing) endWithoutAddress() {
 }
 
 // ReleaseMobile releases the answered call of a user's mobile that has not accepted it. Without the service address, the BYE goes from
-// the node's own. That would be wrong for any other answered call, because another node may be continuing it.
+// the node's own at once. Other answered calls must wait (Disconnect), because another node may be continuing them.
 func (c *Call) ReleaseMobile(cause store.ReleaseCause) {
 	r := &c.Failover.ringing
 	if last := r.mobileInvite.Load(); last != nil && c.Active() && c.Failover.address().Missing {

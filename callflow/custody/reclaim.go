@@ -45,6 +45,15 @@ func (c *Custody) Owner(ctx context.Context, call store.CallID) Ownership {
 	return o
 }
 
+// Exists queries the group whether it has a checkpoint of a call. Without one, no node continues the call.
+func (c *Custody) Exists(ctx context.Context, call store.CallID) (exists bool, err error) {
+	if err := c.config.Group.Sync(ctx); err != nil {
+		return false, err
+	}
+	err = c.config.Group.View(func(s *registry.State) { _, exists = s.Dialog(string(call)) })
+	return exists, err
+}
+
 func (c *Custody) owner(ctx context.Context, call store.CallID) (Ownership, registry.Dialog) {
 	if c.config.Group.Sync(ctx) != nil {
 		return Unknown, registry.Dialog{}

@@ -41,8 +41,14 @@ func (s *Service) MergeLocal() {
 	}
 }
 
-// LoseParty ends a bridge whose party has gone during an outage; see conference.Host.LoseParty.
-func (s *Service) LoseParty(p conference.LostParty) error { return s.config.Host.LoseParty(p) }
+// LoseParty ends a bridge whose party has gone during an outage; see conference.Host.LoseParty. It ignores the report of a node
+// that was cut off while another one took the call over.
+func (s *Service) LoseParty(p conference.LostParty) error {
+	if p.Term != nil && s.Fence(p.Participant, *p.Term) != nil {
+		return nil
+	}
+	return s.config.Host.LoseParty(p)
+}
 
 // Hangup tells whether a party has ended a bridge; see conference.Host.Hangup.
 func (s *Service) Hangup(q conference.HangupQuery) conference.Hangup { return s.config.Host.Hangup(q) }

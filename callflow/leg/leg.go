@@ -2,6 +2,7 @@ package leg
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -239,13 +240,15 @@ func (h handler) current() bool {
 // Hangup ends the call, whether or not the endpoint responds.
 func (l *Leg) Hangup(status int, why string) { l.Disconnect(signaling.ReasonFor(status, 0, why)) }
 
-// Disconnect is Hangup with any reason.
-func (l *Leg) Disconnect(why signaling.Reason) {
+// Disconnect is Hangup with any reason. It reports whether a BYE could not be sent, or got no response.
+func (l *Leg) Disconnect(why signaling.Reason) (byeLost bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
-	if err := l.Dialog().Hangup(ctx, why); err != nil {
+	err := l.Dialog().Hangup(ctx, why)
+	if err != nil {
 		l.app.Log().Debug("sending BYE failed", "error", err)
 	}
+	return errors.Is(err, signaling.ErrTransport) || errors.Is(err, context.DeadlineExceeded)
 }
 
 // Stop ends all callbacks to the application.

@@ -31,7 +31,7 @@ func (o *outage) verifyEnd() {
 	nodes := slices.DeleteFunc(slices.Compact([]store.Place{m.route.where.Focus, m.Identity.Peer().Node}), func(node store.Place) bool {
 		return node == s.node.Place || node == store.Place{}
 	})
-	party := lostParty{room: *m.room, id: m.route.participant, since: m.call.Now()}
+	party := o.lostParty(m.call.Now())
 	switch {
 	case !o.since.IsZero():
 		s.node.Tasks.Go("lost party", func() {
@@ -79,12 +79,31 @@ type lostParty struct {
 	room  conference.Spec
 	id    store.ParticipantID
 	since time.Time
+	term  *uint64 // see conference.LostParty
 	// hungUp is set if its call has ended normally.
 	hungUp bool
 	// lostSite is set if the party is only known from the copy of that site.
 	lostSite string
 	// handedOver makes a stopping node send the report too. The stop waits until it has succeeded, or failed once.
 	handedOver bool
+}
+
+// lostParty describes the member, whose call ends here. Unless the endpoint has sent a BYE, another node may be continuing the call.
+func (o *outage) lostParty(since time.Time) lostParty {
+	m := o.member
+	party := lostParty{room: *m.room, id: m.route.participant, since: since}
+	if d := m.call.Leg.Dialog(); d == nil || !d.HasBye() {
+		o.noteTerm()
+		party.term = o.term
+	}
+	return party
+}
+
+// noteTerm keeps the term of the call's stay, which may be settled before the call is released.
+func (o *outage) noteTerm() {
+	if stay := o.member.stay(); stay != nil {
+		o.term = new(stay.Participant.IngressTerm)
+	}
 }
 
 // EndBridge releases the other party of a call that has ended at a lost site, if it has one. It does not wait.
@@ -143,14 +162,14 @@ func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assig
 	defer cancel()
 	where, err := s.config.Locator.Main(ctx, party.room.Room, over)
 	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
-	report.HungUp = party.hungUp && report.Outage < ending.MinOutage
+	report.HungUp, report.Term = party.hungUp && report.Outage < ending.MinOutage, party.term
 	switch {
 	case err != nil:
 		return where, err
 	case s.siteIsBack(party): // the search may have waited for the end of the partition
 		return where, nil
 	case where.Focus == s.node.Place:
-		return where, s.config.Host.LoseParty(report)
+		return where, s.config.Focus.LoseParty(report)
 	}
 	return where, s.config.Foci.LoseParty(ctx, where.Focus, report)
 }

@@ -34,6 +34,7 @@ type outage struct {
 	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
 	probe      silenceProbe
+	term       *uint64 // of the call's last stay; see noteTerm
 
 	saved bool // the call's checkpoint has it
 	told  bool // the other party knows that the bridge has ended
@@ -230,7 +231,8 @@ func (o *outage) left(cause store.ReleaseCause) {
 	}
 	cancelled := m.Policy().TwoParty && !m.call.Outgoing() && !m.call.Answered() && !m.call.Active() // its callee may have joined just now
 	if !since.IsZero() && (o.hadPeer() || cancelled) && !transferred && m.route.where.Kind == store.KindMain {
-		party := lostParty{room: *m.room, id: m.route.participant, since: since, hungUp: cause == store.CauseHangup}
+		party := o.lostParty(since)
+		party.hungUp = cause == store.CauseHangup
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
 }

@@ -209,6 +209,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		}
 		m.outage.left(store.CauseHangup)
 	case call.Settling:
+		m.outage.noteTerm()
 		m.service.removeStay(m.Member)
 		if e.Quality != nil {
 			*e.Quality = m.stats.addTo(*e.Quality)

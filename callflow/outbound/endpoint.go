@@ -164,7 +164,7 @@ func (a *attempt) winsFork() bool {
 		if why.Protocol == signaling.ProtocolQ850 {
 			c.Row.Q850 = store.Q850(why.Cause)
 		}
-		c.Leg.Disconnect(*why)
+		c.Disconnect(*why)
 	}
 	return why == nil
 }

@@ -2,6 +2,8 @@ package sites
 
 import (
 	"context"
+	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tools"
@@ -85,12 +88,111 @@ func TestCallsThatOutliveALostQuorumDoNotPayForIt(t *testing.T) {
 	if paid != 2 {
 		t.Errorf("%d calls are charged, want the two that were answered: %+v", paid, users.Charges)
 	}
+	var mobileEnd string
 	for _, e := range users.Episodes {
 		for _, leg := range e.Legs {
-			if leg.Party == "cell" && !strings.HasPrefix(leg.End, "BYE") {
-				t.Errorf("the mobile's call ends by %q, want a BYE", leg.End)
+			if leg.Party == "cell" {
+				mobileEnd = leg.End
 			}
 		}
+	}
+	if !strings.HasPrefix(mobileEnd, "BYE") {
+		t.Errorf("the mobile's call ends by %q, want a BYE", mobileEnd)
+	}
+}
+
+// talkAtOneNode returns a call at the far node of a site with service addresses. The callee is at the service address.
+func talkAtOneNode(t *testing.T, dialled func(*lab.Process) netip.AddrPort, flags ...string) (b *bench, near, far participant) {
+	b = &bench{program: node.Several(t), serviceAddresses: true, farNode: "alpha-3"}
+	b.world = newWorldWith(t, b.program, lab.Spec{ServiceAddresses: true}, flags, 3, 1)
+	b.awaitServiceAddresses(1)
+	kind := endpointKinds[0]
+	b.provision([]endpointKind{kind})
+	b.awaitReplica(b.farNode)
+	ann, ben, answer := b.ringColleague(kind, dialled(b.process(b.farNode)))
+	answer()
+	b.hear(*ann, *ben)
+	return b, *ann, *ben
+}
+
+func ownAddress(p *lab.Process) netip.AddrPort     { return p.At(lab.SIPPort) }
+func serviceAddress(p *lab.Process) netip.AddrPort { return p.SIP(endpoint.UDP) }
+
+func (b *bench) awaitServiceAddresses(n float64) {
+	b.Helper()
+	b.until(fmt.Sprint(b.farNode, " serves ", n, " addresses"), func() bool { return b.metrics(b.farNode)["conclave_service_addresses"] == n })
+}
+
+func (b *bench) awaitNoCalls() {
+	b.Helper()
+	b.until(b.farNode+" has no calls", func() bool { return b.metrics(b.farNode)["conclave_calls"] == 0 })
+}
+
+func TestByeFollowsWhenTheQuorumIsBack(t *testing.T) {
+	testenv.Long(t)
+	b, ann, ben := talkAtOneNode(t, ownAddress)
+	for _, n := range b.nodesOf("alpha", b.farNode) {
+		b.process(n).Kill()
+	}
+	b.awaitServiceAddresses(0)
+	b.hangUp(ann)
+	b.awaitNoCalls()
+	b.stillConnected(ben)
+
+	for _, n := range b.nodesOf("alpha", b.farNode) {
+		b.must(b.process(n).Start())
+	}
+	b.must(b.WaitReady(b.ctx))
+	b.until("the callee has got a BYE", func() bool {
+		reason, _ := ben.Ended()
+		return strings.HasPrefix(reason, "BYE")
+	})
+	b.awaitVoters()
+	b.finish()
+}
+
+// The node gives its silent calls up while the rest of its site continues them.
+func TestNodeWithoutQuorumEndsNoCallThatContinues(t *testing.T) {
+	testenv.Long(t)
+	b, ann, ben := talkAtOneNode(t, serviceAddress, "--media-timeout", "10s")
+	others := b.nodesOf("alpha", b.farNode)
+	for _, n := range others {
+		b.must(b.CutNodes(b.ctx, n, b.farNode), b.CutNodes(b.ctx, b.farNode, n))
+	}
+	b.awaitServiceAddresses(0)
+	b.awaitNoCalls()
+	b.hear(ann, ben)
+
+	for _, n := range others {
+		b.must(b.HealNodes(b.ctx, n, b.farNode), b.HealNodes(b.ctx, b.farNode, n))
+	}
+	b.awaitServiceAddresses(1)
+	b.until("the calls are back", func() bool { return b.metrics(b.farNode)["conclave_calls"] >= 2 })
+	b.hear(ann, ben)
+	b.stillConnected(ann, ben)
+	b.hangUp(ann)
+	b.finish()
+}
+
+// ringColleague returns a call that rings. The caller's Call is set when answer has returned.
+func (b *bench) ringColleague(kind endpointKind, at netip.AddrPort) (near, far *participant, answer func()) {
+	b.Helper()
+	ctx, cancel := context.WithTimeout(b.ctx, 2*waitTimeout)
+	b.Cleanup(cancel)
+	near, far = &participant{tone: nearTone}, &participant{tone: farTone}
+	dial := caller.Dial{To: at, Number: kind.number(twoParty), Tone: near.tone}
+	var dialling errgroup.Group
+	dialling.Go(func() (err error) {
+		near.Call, err = b.remote.Call(ctx, dial)
+		return err
+	})
+	var err error
+	far.Call, err = b.colleagues[kind.name].Ringing(ctx)
+	b.must(err)
+	return near, far, func() {
+		b.Helper()
+		b.must(far.Answer(ctx), dialling.Wait())
+		b.stays++
 	}
 }
 
@@ -104,25 +206,14 @@ func TestCalleeAnswersAfterTheQuorumIsBack(t *testing.T) {
 	for _, n := range b.nodesOf("alpha", b.farNode) {
 		b.process(n).Kill()
 	}
-	ctx, cancel := context.WithTimeout(b.ctx, 2*waitTimeout)
-	defer cancel()
-	ann, ben := participant{tone: nearTone}, participant{tone: farTone}
-	var dialling errgroup.Group
-	dialling.Go(func() (err error) {
-		ann.Call, err = b.remote.Call(ctx, caller.Dial{To: b.process(b.farNode).At(lab.SIPPort), Number: kind.number(twoParty), Tone: ann.tone})
-		return err
-	})
-	var err error
-	ben.Call, err = b.colleagues[kind.name].Ringing(ctx)
-	b.must(err)
+	ann, ben, answer := b.ringColleague(kind, ownAddress(b.process(b.farNode)))
 	for _, n := range b.nodesOf("alpha", b.farNode) {
 		b.must(b.process(n).Start())
 	}
-	b.must(b.WaitReady(ctx))
+	b.must(b.WaitReady(b.ctx))
 	b.awaitVoters()
-	b.must(ben.Answer(ctx), dialling.Wait())
-	b.stays++
-	b.hear(ann, ben)
-	b.hangUp(ann)
+	answer()
+	b.hear(*ann, *ben)
+	b.hangUp(*ann)
 	b.finish()
 }

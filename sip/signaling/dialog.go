@@ -290,6 +290,15 @@ func (d *Dialog) Hangup(ctx context.Context, why Reason) error {
 	return d.uac.bye(ctx, farewell.after(why.header()))
 }
 
+// RepeatBye sends a new BYE after a Hangup that has failed because the dialog's service address was missing. If the address is still
+// missing, the BYE goes from the node's own.
+func (d *Dialog) RepeatBye(ctx context.Context, why Reason) error {
+	if err := d.uac.useAvailableAddress(); err != nil {
+		return err
+	}
+	return d.uac.bye(ctx, cmp.Or(d.farewell.Load(), &Farewell{}).after(why.header()))
+}
+
 func statusError(m *message) *StatusError {
 	e := &StatusError{Status: m.status, Reason: m.reason, Warning: m.get("warning"), Q850: q850In(reasonOf(m))}
 	if m.status >= 300 && m.status < 400 {

@@ -51,6 +51,22 @@ func (uac *dialogClient) outgoing(ctx context.Context, method string, cseq uint3
 	return o, nil
 }
 
+// useAvailableAddress moves a UDP dialog to the node's own address, unless the node serves the dialog's service address.
+func (uac *dialogClient) useAvailableAddress() error {
+	d := uac.dialog
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	old, isUDP := d.flow.(*udpFlow)
+	if !isUDP {
+		return nil
+	}
+	f, err := d.endpoint.transport.datagramsFrom(old.from.Addr(), old.to)
+	if u, is := f.(*udpFlow); is {
+		u.source, d.flow = old.source, u
+	}
+	return err
+}
+
 // keepsFlow reports whether requests reuse the flow, regardless of the Contact. The lock is held.
 func (uac *dialogClient) keepsFlow() bool {
 	d := uac.dialog
