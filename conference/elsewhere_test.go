@@ -314,9 +314,11 @@ func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 		t.Fatal(err)
 	}
 	lost.Store(false)
-	hs.all[main.row.Focus].clock.Advance(notifyRetryPause)
 	hs.join("third", "home", "home", 7, nil)
-	back.knows(t, "the rooms are closed", func(r *roster.Roster) bool { return r.PresentIn(0) == 3 })
+	back.knows(t, "the rooms are closed", func(r *roster.Roster) bool {
+		hs.all[main.row.Focus].clock.Advance(notifyRetryPause) // the sender of a lost update may begin its pause at any time
+		return r.PresentIn(0) == 3
+	})
 	node := hs.all[store.Place{Site: "a", Node: "2"}]
 	node.clock.Advance(oldViewLifetime)
 	node.host.tidy()
