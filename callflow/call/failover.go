@@ -64,6 +64,9 @@ type Replication struct {
 	Timeout time.Duration
 }
 
+// IsLeaderless is Leaderless, also outside a cluster.
+func (r *Replication) IsLeaderless() bool { return r.Leaderless != nil && r.Leaderless() }
+
 // NodeRun is the state of one run of a node.
 type NodeRun struct {
 	Heard     time.Time // its last sign of life, by this node's clock; zero if this node has had none

@@ -32,7 +32,7 @@ func (c *Call) Disconnect(why signaling.Reason) {
 		ctx, cancel := context.WithTimeout(context.Background(), lateByeTimeout)
 		defer cancel()
 		if err := dialog.RepeatBye(ctx, why); err != nil {
-			log.Warn("the endpoint of a call that ended without its service address does not respond to the BYE", "error", err)
+			log.Debug("sending the late BYE failed", "error", err)
 		}
 	})
 }

@@ -96,10 +96,7 @@ func (f *Failover) address() ownership.Address {
 }
 
 // isCutOff reports whether the node knows no leader of its site, whose other nodes may then take its calls over.
-func (f *Failover) isCutOff() bool {
-	leaderless := f.call.Node.Replication.Leaderless
-	return leaderless != nil && leaderless()
-}
+func (f *Failover) isCutOff() bool { return f.call.Node.Replication.IsLeaderless() }
 
 // MayHaveMoved reports whether the RTP of an answered call has stopped at a node that is cut off from its site. The call's next tick
 // probes the endpoint.

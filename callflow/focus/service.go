@@ -210,7 +210,7 @@ func (s *Service) PeerReport(r PeerReport) (open bool) {
 
 // Media returns reports on the callers of the node from. It leaves out those that this node does not know.
 func (s *Service) Media(from store.Place, ids []store.ParticipantID) map[store.ParticipantID]mediastats.Report {
-	now := s.node.Clock.Now().UnixNano()
+	now, leaderless := s.node.Clock.Now().UnixNano(), s.node.Replication.IsLeaderless()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	reports := map[store.ParticipantID]mediastats.Report{}
@@ -218,6 +218,7 @@ func (s *Service) Media(from store.Place, ids []store.ParticipantID) map[store.P
 		if p := s.participants[id]; p != nil && p.ingress == from {
 			p.polled.Store(now)
 			if r, known := p.report(); known {
+				r.Leaderless = leaderless
 				reports[id] = r
 			}
 		}

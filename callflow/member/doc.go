@@ -36,7 +36,7 @@
 //	seat.go                      the seat interface, and the local seat
 //	focusleg.go                  the call to a focus, for mixedseat.go and relayedseat.go
 //	rpcqueue.go, commands.go     ordered RPCs to a focus; commands that are retried
-//	focuswatch.go, monitor.go    detect the loss of a focus
+//	focuswatch.go, monitor.go    detect the loss of a focus; successor.go leaves one that its site has replaced
 //	outage.go                    the time without a conference or without the other party, which is free if the call ends in it
 //	unserved.go                  the outages that are our fault, of which the long ones are always free
 //	unreachable.go               tells a party that is cut off from one that is silent

@@ -46,6 +46,8 @@ type focusLeg struct {
 	member      *Member
 	node        store.Place
 	participant store.ParticipantID
+	room        store.RoomID
+	epoch       uint64 // of the conference
 	encrypted   bool // SIP uses TLS, and relayed audio SRTP
 	relays      bool // for metrics and quality queries
 	dialog      *signaling.Dialog
@@ -98,7 +100,7 @@ func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.A
 		Headers: []signaling.Header{{Name: focus.TokenHeader, Value: token}, {Name: correlationHeader, Value: c.Root().SIPCallID}},
 	}
 	l := &focusLeg{
-		member: m, node: node, participant: a.Participant, relays: !mixed,
+		member: m, node: node, participant: a.Participant, room: a.Room.ID, epoch: a.Epoch, relays: !mixed,
 		updates: make(chan *roster.ParticipantState, 1), released: make(chan conference.Release, 1),
 	}
 	if config.EncryptsTo != nil && config.EncryptsTo(node) {

@@ -78,10 +78,11 @@ func (l *focusLeg) partitioned() bool {
 
 // unreachable judges another site as a whole, by the probes, and a node of this site by its RPCs.
 func (l *focusLeg) unreachable() bool {
+	silence := l.rpcSilence() // the polls also find a focus that has been replaced
 	if l.node.Site != l.member.call.Node.Place.Site {
 		return l.foci().Cut(l.node.Site)
 	}
-	return l.rpcSilence() > l.timeout()
+	return silence > l.timeout()
 }
 
 // rpcSilence returns how long the focus has not answered RPCs. The first call starts polling it.

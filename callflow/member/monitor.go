@@ -3,6 +3,7 @@ package member
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/focus"
@@ -39,6 +40,7 @@ type monitor struct {
 	node    store.Place
 	ctx     context.Context
 	stop    context.CancelFunc
+	seeking atomic.Bool // see seekSuccessors
 
 	mu       sync.Mutex
 	legs     map[*focusLeg]time.Time // when each was last reported on
@@ -104,7 +106,7 @@ func (m *monitor) poll() {
 	due := m.due()
 	ctx, cancel := context.WithTimeout(m.ctx, focus.ReportTimeout)
 	defer cancel()
-	reports, err := m.service.config.Foci.Media(ctx, m.node, participantsOf(due))
+	reports, err := m.service.config.Foci.Media(ctx, m.node, m.withSample(participantsOf(due)))
 	if m.ctx.Err() != nil {
 		return // the RPC was cancelled here, which says nothing about the node
 	}
@@ -117,6 +119,7 @@ func (m *monitor) poll() {
 		return
 	}
 	m.answered = now
+	m.seekSuccessors(reports)
 	for _, l := range due {
 		r, known := reports[l.participant]
 		if !known {

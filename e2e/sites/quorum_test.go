@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -101,15 +102,18 @@ func TestCallsThatOutliveALostQuorumDoNotPayForIt(t *testing.T) {
 	}
 }
 
-// talkAtOneNode returns a call at the far node of a site with service addresses. The callee is at the service address.
-func talkAtOneNode(t *testing.T, dialled func(*lab.Process) netip.AddrPort, flags ...string) (b *bench, near, far participant) {
-	b = &bench{program: node.Several(t), serviceAddresses: true, farNode: "alpha-3"}
+// talkAtVictim returns a call whose caller and bridge are at the victim, in a lab with service addresses. The callee is at the
+// service address of farNode.
+func talkAtVictim(t *testing.T, dialled func(*lab.Process) netip.AddrPort, farNode string, flags ...string) (b *bench, near, far participant) {
+	b = &bench{program: node.Several(t), serviceAddresses: true, farNode: farNode}
 	b.world = newWorldWith(t, b.program, lab.Spec{ServiceAddresses: true}, flags, 3, 1)
-	b.awaitServiceAddresses(1)
+	b.awaitServiceAddresses(victim, 1)
+	b.awaitServiceAddresses(farNode, 1)
 	kind := endpointKinds[0]
 	b.provision([]endpointKind{kind})
-	b.awaitReplica(b.farNode)
-	ann, ben, answer := b.ringColleague(kind, dialled(b.process(b.farNode)))
+	b.awaitReplica(victim)
+	b.awaitReplica(farNode)
+	ann, ben, answer := b.ringColleague(kind, dialled(b.process(victim)))
 	answer()
 	b.hear(*ann, *ben)
 	return b, *ann, *ben
@@ -118,28 +122,45 @@ func talkAtOneNode(t *testing.T, dialled func(*lab.Process) netip.AddrPort, flag
 func ownAddress(p *lab.Process) netip.AddrPort     { return p.At(lab.SIPPort) }
 func serviceAddress(p *lab.Process) netip.AddrPort { return p.SIP(endpoint.UDP) }
 
-func (b *bench) awaitServiceAddresses(n float64) {
+func (b *bench) awaitServiceAddresses(node string, n float64) {
 	b.Helper()
-	b.until(fmt.Sprint(b.farNode, " serves ", n, " addresses"), func() bool { return b.metrics(b.farNode)["conclave_service_addresses"] == n })
+	b.until(fmt.Sprint(node, " serves ", n, " addresses"), func() bool { return b.metrics(node)["conclave_service_addresses"] == n })
 }
 
-func (b *bench) awaitNoCalls() {
+func (b *bench) awaitNoCalls(node string) {
 	b.Helper()
-	b.until(b.farNode+" has no calls", func() bool { return b.metrics(b.farNode)["conclave_calls"] == 0 })
+	b.until(node+" has no calls", func() bool { return b.metrics(node)["conclave_calls"] == 0 })
+}
+
+// isolateVictim cuts the victim off from the other nodes of its site. heal returns when its service address is back.
+func (b *bench) isolateVictim() (heal func()) {
+	b.Helper()
+	others := b.nodesOf("alpha", victim)
+	for _, n := range others {
+		b.must(b.CutNodes(b.ctx, n, victim), b.CutNodes(b.ctx, victim, n))
+	}
+	b.awaitServiceAddresses(victim, 0)
+	return func() {
+		b.Helper()
+		for _, n := range others {
+			b.must(b.HealNodes(b.ctx, n, victim), b.HealNodes(b.ctx, victim, n))
+		}
+		b.awaitServiceAddresses(victim, 1)
+	}
 }
 
 func TestByeFollowsWhenTheQuorumIsBack(t *testing.T) {
 	testenv.Long(t)
-	b, ann, ben := talkAtOneNode(t, ownAddress)
-	for _, n := range b.nodesOf("alpha", b.farNode) {
+	b, ann, ben := talkAtVictim(t, ownAddress, victim)
+	for _, n := range b.nodesOf("alpha", victim) {
 		b.process(n).Kill()
 	}
-	b.awaitServiceAddresses(0)
+	b.awaitServiceAddresses(victim, 0)
 	b.hangUp(ann)
-	b.awaitNoCalls()
+	b.awaitNoCalls(victim)
 	b.stillConnected(ben)
 
-	for _, n := range b.nodesOf("alpha", b.farNode) {
+	for _, n := range b.nodesOf("alpha", victim) {
 		b.must(b.process(n).Start())
 	}
 	b.must(b.WaitReady(b.ctx))
@@ -154,20 +175,30 @@ func TestByeFollowsWhenTheQuorumIsBack(t *testing.T) {
 // The node gives its silent calls up while the rest of its site continues them.
 func TestNodeWithoutQuorumEndsNoCallThatContinues(t *testing.T) {
 	testenv.Long(t)
-	b, ann, ben := talkAtOneNode(t, serviceAddress, "--media-timeout", "10s")
-	others := b.nodesOf("alpha", b.farNode)
-	for _, n := range others {
-		b.must(b.CutNodes(b.ctx, n, b.farNode), b.CutNodes(b.ctx, b.farNode, n))
-	}
-	b.awaitServiceAddresses(0)
-	b.awaitNoCalls()
+	b, ann, ben := talkAtVictim(t, serviceAddress, victim, "--media-timeout", "10s")
+	heal := b.isolateVictim()
+	b.awaitNoCalls(victim)
 	b.hear(ann, ben)
 
-	for _, n := range others {
-		b.must(b.HealNodes(b.ctx, n, b.farNode), b.HealNodes(b.ctx, b.farNode, n))
-	}
-	b.awaitServiceAddresses(1)
-	b.until("the calls are back", func() bool { return b.metrics(b.farNode)["conclave_calls"] >= 2 })
+	heal()
+	b.until("the calls are back", func() bool { return b.metrics(victim)["conclave_calls"] >= 2 })
+	b.hear(ann, ben)
+	b.stillConnected(ann, ben)
+	b.hangUp(ann)
+	b.finish()
+}
+
+// The callee's node still reaches the old bridge, while the caller has failed over to a new one.
+func TestOtherSiteLeavesAFocusWithoutQuorum(t *testing.T) {
+	testenv.Long(t)
+	b, ann, ben := talkAtVictim(t, serviceAddress, "beta-1")
+	heal := b.isolateVictim()
+	b.until("the caller has failed over", func() bool {
+		return slices.ContainsFunc(b.nodesOf("alpha", victim), func(n string) bool { return b.metrics(n)["conclave_calls"] > 0 })
+	})
+	b.hear(ann, ben)
+
+	heal()
 	b.hear(ann, ben)
 	b.stillConnected(ann, ben)
 	b.hangUp(ann)

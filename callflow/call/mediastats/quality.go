@@ -70,6 +70,8 @@ type Report struct {
 	Unheard time.Duration `json:"Unheard,omitzero"`
 	// Untold is how long roster updates have failed to reach the node that mixes the caller.
 	Untold time.Duration `json:"Untold,omitempty"`
+	// Leaderless is set if the focus knows no leader of its site, whose other nodes may then replace its conferences.
+	Leaderless bool `json:"Leaderless,omitempty"`
 }
 
 // Of returns the quality of an RTP session so far.
