@@ -271,6 +271,27 @@ func TestAGapAtTheReturnOfAServiceAddressHasAFigure(t *testing.T) {
 	}
 }
 
+func TestOnlyAPartitionFromTheMajorityExcusesTheLossOfAServiceAddress(t *testing.T) {
+	for _, c := range []struct {
+		addresses bool
+		from      []string
+		excused   bool
+	}{{true, []string{"a-1", "a-2"}, true}, {true, []string{"a-1"}, false}, {false, []string{"a-1", "a-2"}, false}} {
+		r := healthy()
+		r.ServiceAddresses, r.Faults = c.addresses, nil
+		for _, other := range c.from {
+			r.Faults = append(r.Faults, history.Fault{Kind: "part", On: []string{"a-3", other}, From: at(20), To: at(50)})
+		}
+		w := newWorld(r, Budgets{Calm: time.Second, After: map[string]time.Duration{"part": 5 * time.Second}})
+		if _, kind := w.excuse(at(23), scope{nodes: []string{"a-3"}}); (kind == "part") != c.excused {
+			t.Errorf("%+v: the gap is excused by %q", c, kind)
+		}
+		if _, kind := w.excuse(at(23), scope{nodes: []string{"a-1"}}); kind != "" {
+			t.Errorf("%+v: a gap at a node of the majority is excused by %q", c, kind)
+		}
+	}
+}
+
 func TestACallIsWhereItHasLastMovedTo(t *testing.T) {
 	r := healthy()
 	r.Calls[bob-1].Moves, r.Calls[bob-1].MovedTo = []time.Time{at(20), at(30)}, []string{"x-1", "x-2"}

@@ -194,7 +194,7 @@ func (w *world) excuse(began time.Time, s scope) (until time.Time, kind string) 
 		again = false
 		for _, f := range w.faults {
 			moving := kind != "" && f.from.After(began)
-			if !f.touches(s) && !(moving && f.touches(sites)) {
+			if !f.touches(s) && !w.takesAddress(f, s) && !(moving && f.touches(sites)) {
 				continue
 			}
 			for _, event := range []time.Time{f.from, f.to} {
@@ -212,6 +212,20 @@ func (w *world) excuse(began time.Time, s scope) (until time.Time, kind string) 
 		return by, "drain"
 	}
 	return until, kind
+}
+
+// takesAddress reports whether a fault helps to partition a node of the scope from the majority of its site, which costs it its service
+// address.
+func (w *world) takesAddress(f fault, s scope) bool {
+	return w.ServiceAddresses && slices.ContainsFunc(s.nodes, func(node string) bool {
+		site := w.nodes[w.siteOf[node]]
+		reached := slices.DeleteFunc(slices.Clone(site), func(other string) bool {
+			return slices.ContainsFunc(w.faults, func(g fault) bool {
+				return !g.everywhere && g.between(node, other) && cross(g.span, f.span).length() > 0
+			})
+		})
+		return f.parts(node) && 2*len(reached) <= len(site)
+	})
 }
 
 // addressMayReturn reports whether a service address may have gone back to its node, with its calls, as in a drain. It waits for a
