@@ -48,8 +48,8 @@ type focusLeg struct {
 	participant store.ParticipantID
 	room        store.RoomID
 	epoch       uint64 // of the conference
-	encrypted   bool // SIP uses TLS, and relayed audio SRTP
-	relays      bool // for metrics and quality queries
+	encrypted   bool   // SIP uses TLS, and relayed audio SRTP
+	relays      bool   // for metrics and quality queries
 	dialog      *signaling.Dialog
 	sdp         localSDP
 	rpcs        rpcQueue
