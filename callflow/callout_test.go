@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/baresip"
@@ -182,6 +183,38 @@ func TestAnotherSiteCallsUnheard(t *testing.T) {
 	if a.Balance != money.MustParse("99.92") || a.Reserved != 0 {
 		t.Errorf("the balance is %s, reserved are %s", a.Balance, a.Reserved)
 	}
+	p.nothingLeft()
+}
+
+// cancellations passes them on to the nodes of a pair.
+type cancellations struct {
+	Registrars
+	pair *pair
+}
+
+func (*cancellations) Edge() (store.Place, bool) { return store.Place{}, false }
+
+func (c *cancellations) Unring(_ context.Context, node store.Place, id store.CallID, why signaling.Reason) error {
+	c.pair.nodes[node.Node].engine.Dialer.Unring(id, why)
+	return nil
+}
+
+func TestCancellationReachesASiteWhoseResponseWasLost(t *testing.T) {
+	t.Parallel()
+	others := &cancellations{}
+	p := newPair(t, 100*money.Unit, nodeSetting{node: "a", apply: func(c *Config) { c.Cluster.Registrars = others }})
+	others.pair = p
+	p.dead.set(loopback.Address(loopback.Ports(t, 1))) // nobody answers there
+	p.mute.Store(true)
+	h, over := p.handset(0, 0), make(chan struct{})
+	p.phone.set(h.sip.Addrs()[0].Addr.String())
+	in := outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test", Over: over}
+	in.Waiting.RingTime = 5 * time.Minute
+	_, err := p.nodes["a"].engine.Dialer.Invite(t.Context(), in)
+	p.must(err)
+	<-h.rang
+	p.eventually("the node that asked has let go", func() bool { return p.nodes["a"].engine.Calls() == 0 })
+	close(over)
 	p.nothingLeft()
 }
 

@@ -184,6 +184,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	if errors.Is(err, ErrUnsure) { // no third node may call, and a usage record from this one would be wrong
 		c.Charge.Stay.Disown()
 		c.Charge.Stay = nil
+		d.passCancellationOn(node, c.Row.ID, in, func() bool { return false }) // no outcome tells when that call is over
 	}
 	return false
 }
@@ -193,6 +194,11 @@ func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation
 	over := func() bool { return !d.rerouted.has(id) }
 	d.whenCutOff(node, in.Waiting, over)
 	d.whenLost(node, forPartition, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
+	d.passCancellationOn(node, id, in, over)
+}
+
+// passCancellationOn stops the ringing at another node when the invitation is withdrawn, unless over holds first.
+func (d *Dialer) passCancellationOn(node store.Place, id store.CallID, in *Invitation, over func() bool) {
 	if in.Over != nil {
 		d.addWatch(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
