@@ -184,6 +184,9 @@ func (s *story) shiftEnd(ends span, last int, legs []int) span {
 			ends = span{earlier(ends.from, f.from.Add(-s.budgets.Heartbeat)), later(ends.to, hungUp.Add(s.budgets.Heartbeat))}
 		}
 	}
+	if s.lastVoice(legs).Sub(silent) > s.budgets.Record { // the call has survived, and only one direction is cut
+		return span{earlier(ends.from, ends.to), ends.to}
+	}
 	for _, f := range s.faults {
 		whole := f.Kind == "cut" && f.Text == "cut "+strings.Join(f.On, " ") && f.betweenAny(sites...)
 		if (whole || f.isOneOf("kill", "power-cut", "freeze") && f.hits(nodes)) && silent.Sub(f.from).Abs() < time.Second {
@@ -207,6 +210,18 @@ func (s *story) fellSilent(n int, legs []int) (at time.Time) {
 		last := slices.MaxFunc(s.Legs[leg].Hears, func(a, b history.Span) int { return a.To.Compare(b.To) }).To
 		if at.IsZero() || last.Before(at) {
 			at = last
+		}
+	}
+	return at
+}
+
+// lastVoice is the last time at which one of some legs has heard another of them, or zero.
+func (s *story) lastVoice(legs []int) (at time.Time) {
+	for _, leg := range legs {
+		for _, h := range s.Legs[leg].Hears {
+			if slices.ContainsFunc(legs, func(other int) bool { return other != leg && s.Legs[other].Voice == h.Who }) {
+				at = later(at, h.To)
+			}
 		}
 	}
 	return at

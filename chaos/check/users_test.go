@@ -271,6 +271,21 @@ func twoSites(via string) func(*testing.T) history.Run {
 	}
 }
 
+// The call fails over, and a cut silences one direction from then on.
+func TestChargeOfACallThatSurvivesInOneDirection(t *testing.T) {
+	for silent, want := range map[int]int{1: 0, 2: 1} {
+		r := twoSites("")(t)
+		e := &r.Users.Episodes[0]
+		withFault("kill", 40, 45, "a-2")(&r, e)
+		for leg := range silent {
+			withGap(leg, 40, 90)(&r, e)
+		}
+		if got := newWorld(r, Budgets{}).newDay().charges().Broken; len(got) != want {
+			t.Errorf("%d silent legs: %+v", silent, got)
+		}
+	}
+}
+
 func TestABillBeginsWhenTheAnswerHasArrived(t *testing.T) {
 	type changes = []usersChange
 	lateACK := func(_ *history.Run, e *history.Episode) { e.Legs[1].Acknowledged = at(34) }
