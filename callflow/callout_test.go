@@ -218,6 +218,46 @@ func TestCancellationReachesASiteWhoseResponseWasLost(t *testing.T) {
 	p.nothingLeft()
 }
 
+// overtaken has the cancellation of a rerouted call arrive before its request.
+type overtaken struct {
+	Foci
+	pair *pair
+}
+
+func (o *overtaken) Reroute(ctx context.Context, node store.Place, r outbound.Reroute) error {
+	o.pair.nodes[node.Node].engine.Dialer.Unring(r.Call.ID, signaling.Reason{})
+	return o.Foci.Reroute(ctx, node, r)
+}
+
+func TestCancellationOvertakesTheRequestToAnotherSite(t *testing.T) {
+	t.Parallel()
+	link := &overtaken{}
+	p := newPair(t, 100*money.Unit, nodeSetting{node: "a", apply: func(c *Config) { link.Foci, c.Cluster.Foci = c.Cluster.Foci, link }})
+	link.pair = p
+	p.dead.set(loopback.Address(loopback.Ports(t, 1))) // nobody answers there
+	p.mute.Store(true)
+	h := p.handset(0, 0)
+	p.phone.set(h.sip.Addrs()[0].Addr.String())
+	in := outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test"}
+	in.Waiting.RingTime = 5 * time.Minute
+	id, err := p.nodes["a"].engine.Dialer.Invite(t.Context(), in)
+	p.must(err)
+	p.eventually("the other site has cancelled the call", func() bool {
+		c, _, err := p.store.Call(t.Context(), store.Scope{}, id)
+		return err == nil && c.Cause == store.CauseCancelled && c.Node.Node == "c"
+	})
+	p.eventually("nothing is charged or reserved", func() bool {
+		a, err := p.store.Account(t.Context(), store.Scope{}, p.room.AccountID)
+		return err == nil && a.Balance == 100*money.Unit && a.Reserved == 0
+	})
+	p.nothingLeft()
+	select {
+	case <-h.rang:
+		t.Error("the phone has rung")
+	default:
+	}
+}
+
 // confirms sends the callee's digit to join, by SIP INFO.
 func (p *pair) confirms(node string) { p.called(node, "1") }
 

@@ -37,12 +37,15 @@ func (e *Emergency) WithoutLocation() *Emergency {
 	return &Emergency{Callback: e.Callback, Region: e.Region, Number: e.Number}
 }
 
+// EmergencyTimeout is the least ring time and media timeout of an emergency call.
+const EmergencyTimeout = time.Hour
+
 // Timeout prolongs a ring time or a media timeout, unless that is off: the service may have a queue, and its caller may not dare to speak.
 func (e *Emergency) Timeout(usual time.Duration) time.Duration {
 	if e == nil || usual == 0 {
 		return usual
 	}
-	return max(usual, time.Hour)
+	return max(usual, EmergencyTimeout)
 }
 
 // Context returns the context for the call's queries.

@@ -216,7 +216,7 @@ func (a *attempt) ring() (answered bool) {
 			c.Failover.Awake()
 		}
 	})
-	answered = a.ringTarget(ctx)
+	answered = !pacing.IsClosed(a.in.Over) && a.ringTarget(ctx)
 	stop()
 	watcher.Wait()
 	c.Failover.Awake()

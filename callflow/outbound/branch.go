@@ -98,7 +98,7 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 	id := a.call.Row.ID
 	d.ringing.add(id, a.in)
 	go func() {
-		defer d.Unring(id, signaling.Reason{})
+		defer d.ringing.stop(id, signaling.Reason{})
 		a.dial()
 	}()
 }
@@ -106,16 +106,6 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 // unringIfLost cancels such a call if the node that waits for it is lost, or outlasts one of the tolerances.
 func (d *Dialer) unringIfLost(node store.Place, id store.CallID, tolerances ...tolerance) {
 	for _, waits := range tolerances {
-		d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
-	}
-}
-
-// Unring cancels a call that this node makes for another, if it still rings.
-func (d *Dialer) Unring(id store.CallID, why signaling.Reason) {
-	d.ringing.mu.Lock()
-	defer d.ringing.mu.Unlock()
-	if cancel := d.ringing.cancels[id]; cancel != nil {
-		delete(d.ringing.cancels, id)
-		cancel(signaling.Cancellation{Reason: why})
+		d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.ringing.stop(id, signaling.NodeLost) })
 	}
 }

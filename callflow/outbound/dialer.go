@@ -106,6 +106,7 @@ type Dialer struct {
 func New(node *call.Node, c Config) *Dialer {
 	d := &Dialer{Gate: gate.Gate{Billing: node.Billing}, node: node, config: c, SIPCalls: quota.NewPool[store.AccountID](math.MaxInt, MaxSIPCalls)}
 	d.forks.byCall, d.ringing.cancels = map[store.CallID]*fork{}, map[store.CallID]context.CancelCauseFunc{}
+	d.ringing.unknown = map[store.CallID]earlyCancellation{}
 	d.rerouted.calls, d.agents.offers = map[store.CallID]reroutedCall{}, map[activity.Party]agentOffer{}
 	return d
 }

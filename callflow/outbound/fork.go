@@ -3,7 +3,6 @@ package outbound
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -150,30 +149,6 @@ func (all *forks) giveUp(f *fork) bool {
 	defer all.mu.Unlock()
 	f.winner = cmp.Or(f.winner, nobody)
 	return f.winner == nobody
-}
-
-// ringingCalls are the calls that this node makes for others, until their answer.
-type ringingCalls struct {
-	mu      sync.Mutex
-	cancels map[store.CallID]context.CancelCauseFunc
-}
-
-// add makes Unring stop the ringing of an invitation.
-func (r *ringingCalls) add(id store.CallID, in *Invitation) {
-	wanted, cancel := context.WithCancelCause(context.Background())
-	in.Over, in.Reason = wanted.Done(), func() signaling.Reason {
-		why, _ := errors.AsType[signaling.Cancellation](context.Cause(wanted))
-		return why.Reason
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.cancels[id] = cancel
-}
-
-func (r *ringingCalls) has(id store.CallID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.cancels[id] != nil
 }
 
 // callUser rings all phones of a user. It returns when one has reached the caller, or none will.
@@ -411,7 +386,7 @@ func (d *Dialer) unringUser(f *fork, ringing map[store.CallID]store.Place, user 
 // unringAt does not wait. Until its RPC gets through, the call is refused when it reports its answer.
 func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reason) {
 	if node == d.node.Place {
-		d.Unring(id, why)
+		d.ringing.stop(id, why)
 		return
 	}
 	unring := func(ctx context.Context) error { return d.config.Ringers.Unring(ctx, node, id, why) }

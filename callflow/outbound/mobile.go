@@ -75,7 +75,7 @@ func (m *mobile) ring(r Ringing) {
 	in.Caller.IMS, in.Waiting.cutOff, in.Waiting.Progress = nil, nil, m.progress
 	in.Report(func(e store.Ending) {
 		d.Rung(Rung{Call: r.Call, Cause: e.Cause})
-		d.Unring(r.Call, signaling.Reason{})
+		d.ringing.stop(r.Call, signaling.Reason{})
 	})
 	d.ringing.add(r.Call, &in)
 	d.node.Tasks.Go("call out", func() {

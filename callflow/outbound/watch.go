@@ -13,6 +13,9 @@ import (
 // One node may wait for a call that another one rings. Each of the two watches the other, so that a caller does not wait for a call
 // that is lost, and a phone does not ring for a caller who is.
 
+// maxWatch outlasts the longest ring time, which is that of an emergency call.
+const maxWatch = store.EmergencyTimeout + JoinTimeout
+
 // watch is a condition that is checked while a call may ring.
 type watch struct {
 	over, due func() bool
@@ -30,7 +33,7 @@ type watches struct {
 func (d *Dialer) addWatch(over, due func() bool, action func()) {
 	d.watches.mu.Lock()
 	defer d.watches.mu.Unlock()
-	d.watches.list = append(d.watches.list, watch{over, due, action, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
+	d.watches.list = append(d.watches.list, watch{over, due, action, d.node.Clock.Now().Add(maxWatch)})
 }
 
 // tolerance is how long a silent node is waited for.
@@ -87,6 +90,7 @@ func (d *Dialer) whenCutOff(node store.Place, w Waiting, over func() bool) {
 // Poll checks the calls that involve other nodes. Call it about once a second.
 func (d *Dialer) Poll() {
 	now := d.node.Clock.Now()
+	d.ringing.expire(now)
 	d.watches.mu.Lock()
 	defer d.watches.mu.Unlock()
 	d.watches.list = slices.DeleteFunc(d.watches.list, func(w watch) bool {

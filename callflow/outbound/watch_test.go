@@ -193,3 +193,36 @@ func TestATransfersTargetStopsRingingBeforeItIsCalledAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestAHangUpIsPassedOnWhileAnEmergencyCallMayRing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		link, over := &lossyLink{}, make(chan struct{})
+		d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
+		d.passCancellationOn(store.Place{Site: "b", Node: "b-1"}, "c", &Invitation{Over: over}, func() bool { return false })
+		time.Sleep(new(store.Emergency).Timeout(RingTimeout))
+		d.Poll()
+		close(over)
+		d.Poll()
+		synctest.Wait()
+		if link.unrung != 1 || len(d.watches.list) > 0 {
+			t.Errorf("%d cancellations have arrived, %d are still due", link.unrung, len(d.watches.list))
+		}
+	})
+}
+
+func TestAnEarlyCancellationIsForgotten(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	d := New(call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()}), Config{})
+	for range maxEarlyCancellations + 1 {
+		d.Unring(store.NewCallID(), signaling.Reason{})
+	}
+	d.Poll()
+	if n := len(d.ringing.unknown); n != maxEarlyCancellations {
+		t.Errorf("%d are kept, want %d", n, maxEarlyCancellations)
+	}
+	clock.Advance(earlyCancellationTime + time.Second)
+	d.Poll()
+	if n := len(d.ringing.unknown); n > 0 {
+		t.Errorf("%d are left", n)
+	}
+}
