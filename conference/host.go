@@ -299,6 +299,9 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 		c, created = newConference(h, a), true
 		c.origin = h.originOf(a)
 		h.rooms[of] = c
+		if a.Kind == store.KindMain && !h.lost.has(a.Room.ID) { // the conference releases the assignment
+			delete(h.lost, a.Room.ID)
+		}
 	}
 	if a.Mixer == (store.Place{}) {
 		h.seats++

@@ -23,6 +23,9 @@ type LostParty struct {
 	HungUp bool `json:"HungUp,omitzero"`
 	// Term is how often the call had failed over at the node that has given it up. Without it, the call has ended at any node.
 	Term *uint64 `json:"Term,omitempty"`
+	// Unreached is set if a takeover has got no response from the endpoint. The call may then continue at its old node, which is only
+	// cut off from its site.
+	Unreached bool `json:"Unreached,omitzero"`
 }
 
 func (p LostParty) cause() store.ReleaseCause {
@@ -38,11 +41,13 @@ type lostBridges map[store.RoomID]lostBridge
 type lostBridge struct {
 	epoch   uint64
 	expires time.Time
+	// unsure is set if the parties may still talk at an earlier focus. They come here when that learns of this assignment.
+	unsure bool
 }
 
 func (l lostBridges) has(room store.RoomID) bool {
-	_, found := l[room]
-	return found
+	b, found := l[room]
+	return found && !b.unsure
 }
 
 // LoseParty releases the other party of a bridge, or refuses it when it rejoins. It returns ErrEpochOver if that party may look for
@@ -55,13 +60,15 @@ func (h *Host) LoseParty(p LostParty) error {
 		if h.lost == nil {
 			h.lost = lostBridges{}
 		}
-		h.lost[p.Room] = lostBridge{p.Epoch, h.config.Clock.Now().Add(lostBridgeTime)}
+		h.lost[p.Room] = lostBridge{p.Epoch, h.config.Clock.Now().Add(lostBridgeTime), p.Unreached && !h.lost.has(p.Room)}
 	}
 	h.mu.Unlock()
 	if c != nil {
 		over = c.policy.TwoParty
 		_ = c.command(func(r *roster.Roster, now time.Time) (events []roster.Event, _ error) { // fails if it has ended
-			if c.policy.TwoParty {
+			if p.Unreached && r.Member(p.Participant) != nil { // its old node still serves it
+				over = r.Ended()
+			} else if c.policy.TwoParty {
 				if events = r.LoseParty(now, p.Participant, p.cause()); len(events) > 0 {
 					c.parting.Outage = p.Outage
 				}

@@ -90,6 +90,7 @@ type Failover struct {
 	NoGrace bool
 
 	absent    bool // as the checkpoint has it
+	unreached bool // see Unreached
 	call      *Call
 	claim     claim
 	saved     intern.Value[mark]

@@ -25,6 +25,9 @@ const (
 // LastAlive returns the last sign of life of the node that a restored call comes from, or of its endpoint if that node was missing it.
 func (f *Failover) LastAlive() time.Time { return f.lastAlive }
 
+// Unreached reports whether a takeover has ended the call without any response from its endpoint.
+func (f *Failover) Unreached() bool { return f.unreached }
+
 // Resume continues a restored call, or ends it if it was ringing. It returns when the caller has answered the re-INVITE, or is slow to.
 func (f *Failover) Resume(ctx context.Context, cp *Checkpoint) {
 	c := f.call
@@ -62,6 +65,7 @@ type takeover struct {
 	best, used PhoneFlow
 	err        error
 	endedAt    time.Time
+	responded  bool                   // to any attempt
 	scouted    atomic.Pointer[string] // another node that reaches the next hop
 }
 
@@ -123,6 +127,7 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 		result := t.attempt(e.Until)
 		t.endedAt = t.call.Now()
 		if result.Response != ownership.NoResponse {
+			t.responded = true
 			t.creditOldNode()
 		}
 		return result
@@ -178,6 +183,7 @@ func (t *takeover) unreached(hungUp bool) {
 	c, s := t.call, t.saved
 	c.Log().Warn("failover failed: the caller cannot be reached", "of", s.Call.Node.Node, "error", t.err)
 	t.outcome, c.Row.Cause, c.state = lost, store.CauseNodeFailure, ended
+	c.Failover.unreached = !t.responded && !hungUp
 	if hungUp {
 		c.Row.Cause = store.CauseHangup
 		c.Step("take-over", Failed, "the caller has hung up")

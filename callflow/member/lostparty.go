@@ -79,7 +79,9 @@ type lostParty struct {
 	room  conference.Spec
 	id    store.ParticipantID
 	since time.Time
-	term  *uint64 // see conference.LostParty
+	// These are as in conference.LostParty.
+	term      *uint64
+	unreached bool
 	// hungUp is set if its call has ended normally.
 	hungUp bool
 	// lostSite is set if the party is only known from the copy of that site.
@@ -91,7 +93,7 @@ type lostParty struct {
 // lostParty describes the member, whose call ends here. Unless the endpoint has sent a BYE, another node may be continuing the call.
 func (o *outage) lostParty(since time.Time) lostParty {
 	m := o.member
-	party := lostParty{room: *m.room, id: m.route.participant, since: since}
+	party := lostParty{room: *m.room, id: m.route.participant, since: since, unreached: m.call.Failover.Unreached()}
 	if d := m.call.Leg.Dialog(); d == nil || !d.HasBye() {
 		o.noteTerm()
 		party.term = o.term
@@ -162,7 +164,7 @@ func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assig
 	defer cancel()
 	where, err := s.config.Locator.Main(ctx, party.room.Room, over)
 	report := conference.LostParty{Room: party.room.ID, Epoch: where.Epoch, Participant: party.id, Outage: s.node.Clock.Since(party.since)}
-	report.HungUp, report.Term = party.hungUp && report.Outage < ending.MinOutage, party.term
+	report.HungUp, report.Term, report.Unreached = party.hungUp && report.Outage < ending.MinOutage, party.term, party.unreached
 	switch {
 	case err != nil:
 		return where, err

@@ -102,6 +102,40 @@ func TestCallsThatOutliveALostQuorumDoNotPayForIt(t *testing.T) {
 	}
 }
 
+const unreachedParties = `shows: A node is cut off from its site for longer than the others try to take over its calls by TCP and TLS.
+sites: {a: 3, b: 1}
+users:
+  endpoints:
+    ann: acme at a-1 via tcp
+    bob: acme at b-1
+    cid: acme at a-1 via tcp
+    dan: acme at a-1 via tls
+    gus: acme at b-1
+    hal: acme at a-1 via tcp
+  episodes:
+    - at 1s: ann dials bob, bob answers, 66s, ann hangs up
+    - at 1s: cid dials dan, dan answers, 66s, cid hangs up
+    - at 1s: gus dials hal, hal answers, 66s, gus hangs up
+lasts: 72s
+faults:
+  - at 6s for 50s: part a-1 a-2
+  - at 6s for 50s: part a-1 a-3
+`
+
+func TestFailedTakeoverEndsNoCallOfANodeWithoutQuorum(t *testing.T) {
+	testenv.Long(t)
+	tools.NeedNamespaces(t)
+	s, err := scenario.Parse("unreached-parties.yaml", []byte(unreachedParties))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range runScenario(t, s, run.Budgets(s), []string{check.Money, check.Crashes}).Users.Episodes {
+		if e.Loss != nil || len(e.Steps) != len(e.Plan) {
+			t.Errorf("the call of %s has not lasted until its hang-up: %+v", e.Plan[0].Actor, e.Loss)
+		}
+	}
+}
+
 // talkAtVictim returns a call whose caller and bridge are at the victim, in a lab with service addresses. The callee is at the
 // service address of farNode.
 func talkAtVictim(t *testing.T, dialled func(*lab.Process) netip.AddrPort, farNode string, flags ...string) (b *bench, near, far participant) {
