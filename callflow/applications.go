@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/internal/contain"
@@ -166,7 +167,7 @@ func (e *Engine) Lost(id store.CallID, over bool) {
 
 // Keeps reports whether a call can continue here although another node tries to take it over.
 func (e *Engine) Keeps(id store.CallID, over bool) bool {
-	keeps := e.Node.Keeps(id, over)
+	keeps := e.Node.Keeps(hairpin.Leader(e.Node, id), over)
 	if keeps && over {
 		e.Node.Outcomes.Revived(e.Node.Place.Node, id)
 	}

@@ -235,7 +235,6 @@ func TestCancellationOvertakesTheRequestToAnotherSite(t *testing.T) {
 	p := newPair(t, 100*money.Unit, nodeSetting{node: "a", apply: func(c *Config) { link.Foci, c.Cluster.Foci = c.Cluster.Foci, link }})
 	link.pair = p
 	p.dead.set(loopback.Address(loopback.Ports(t, 1))) // nobody answers there
-	p.mute.Store(true)
 	h := p.handset(0, 0)
 	p.phone.set(h.sip.Addrs()[0].Addr.String())
 	in := outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test"}

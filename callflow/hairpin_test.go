@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -303,6 +304,45 @@ func TestHairpinFailsOver(t *testing.T) {
 	}
 }
 
+func callerOfHairpin(checkpoint []byte) store.CallID {
+	var saved hairpin.Saved
+	if cp, err := call.ReadCheckpoint(checkpoint); err != nil || cp.Decode(&saved) != nil {
+		return ""
+	}
+	return saved.Caller
+}
+
+func TestHairpinFollowsItsCaller(t *testing.T) {
+	t.Parallel()
+	p := newHairpins(newPair(t, 100*money.Unit))
+	forwarded, direct := p.meet()
+	out, in := p.ends()
+	old, next := p.nodes[out.Node.Node].engine, p.nodes["c"].engine
+	p.eventually("the checkpoint names the caller", func() bool { return callerOfHairpin(p.states()[out.ID]) != "" })
+	if !old.Keeps(out.ID, false) || !old.Keeps(in.ID, false) {
+		t.Error("the caller's node would not take the hairpin back")
+	}
+
+	_, err := keeper{p.site, "c"}.Claim(p.ctx, next, out.ID, func([]byte) bool { return true })
+	p.must(err)
+	p.eventually("the new node keeps looking for the caller", func() bool {
+		p.site.mu.Lock()
+		defer p.site.mu.Unlock()
+		return p.site.stateReads >= 3
+	})
+	if next.Node.Calls.Get(in.ID) != nil {
+		t.Error("the hairpin has moved before its caller")
+	}
+
+	p.moveCall(callerOfHairpin(p.states()[out.ID]), "c")
+	p.eventually("node c has all three", func() bool { return next.Node.Outcomes.Totals().Moved == 3 })
+	forwarded.hearsAnew(tone.Caller(1))
+	direct.hearsAnew(tone.Caller(0))
+	forwarded.hangUp(p.ctx)
+	direct.hangUp(p.ctx)
+	p.nothingLeft()
+}
+
 // Another node has ended the inbound call. The outbound one, and the caller, end too.
 func TestHairpinWithoutItsOtherEnd(t *testing.T) {
 	t.Parallel()
@@ -345,10 +385,13 @@ func TestHairpinWithoutItsOutboundCall(t *testing.T) {
 	}
 }
 
-// moveCall lets a node take a call over from its owner.
+// moveCall lets a node take a call over from its owner. A hairpin moves without waiting for its caller.
 func (p *pair) moveCall(id store.CallID, to string) {
 	p.Helper()
-	found, err := keeper{p.site, to}.Claim(p.Context(), p.nodes[to].engine, id, func([]byte) bool { return true })
+	found, err := keeper{p.site, to}.Claim(p.Context(), p.nodes[to].engine, id, func(state []byte) bool {
+		p.site.hidden = append(p.site.hidden, callerOfHairpin(state)) // Claim holds the lock
+		return true
+	})
 	if !found || err != nil {
 		p.Fatalf("call %s has no checkpoint: %v", id, err)
 	}

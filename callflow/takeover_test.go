@@ -34,6 +34,9 @@ type keeping struct {
 	commit atomic.Pointer[func(context.Context, store.CallID)] // runs in Replicated
 	// leaderless makes checkpoints unconfirmed. They are stored all the same.
 	leaderless func() bool
+
+	hidden     []store.CallID // State does not return these
+	stateReads int
 }
 
 type keeper struct {
@@ -111,6 +114,16 @@ func (k keeper) Exists(_ context.Context, call store.CallID) (bool, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.states[call] != nil, nil
+}
+
+func (k keeper) State(call store.CallID) []byte {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.stateReads++
+	if slices.Contains(k.hidden, call) {
+		return nil
+	}
+	return k.states[call]
 }
 
 // take gives the only checkpointed call to a node, without notifying its owner.

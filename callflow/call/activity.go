@@ -82,7 +82,7 @@ func (c *Call) restoreActivity(cp *Checkpoint) {
 		u := c.attachUserDialog(user, saved.ShownName)
 		u.identify(cp.Dialog.DialogID())
 		u.dialog.Holds, u.dialog.Remote = cp.Held, cmp.Or(saved.ShownNumber, u.dialog.Remote)
-		u.doubtful = cp.Migration.pending() && cp.Migration.Offered == 0
+		u.doubtful = cp.Migration.IsPending() && cp.Migration.Offered == 0
 		u.publish()
 	}
 }

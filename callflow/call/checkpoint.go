@@ -210,7 +210,7 @@ func (r Replication) savedAt(s *Snapshot) time.Time {
 // signs returns the signs of life of a snapshot's node.
 func (r Replication) signs(s *Snapshot) ending.Signs {
 	signs := ending.Signs{Recorded: s.Call.AnsweredAt.Add(s.Answered)}
-	if s.Migration.pending() {
+	if s.Migration.IsPending() {
 		signs.Heard = s.Migration.LastAlive
 	} else if signs.Checkpoint = r.savedAt(s); !signs.Checkpoint.IsZero() {
 		signs.Heard = r.Run(s.Call.Node, s.Run).Heard
@@ -236,7 +236,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
 	c.Failover.site.migration = &Migration{From: cp.Migration.From, Term: cp.Migration.Term, Earlier: cp.Migration.Earlier}
-	if cp.Migration.pending() {
+	if cp.Migration.IsPending() {
 		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
 	}
 	c.Charge.orphan(&cp.Snapshot, signs)

@@ -148,7 +148,7 @@ func (a *answering) isTaken() bool {
 
 // mayBeUnanswered reports whether the old node was last seen before its 200 was due.
 func (t *takeover) mayBeUnanswered() bool {
-	return t.saved.Answering != nil && !t.saved.Migration.pending() && t.call.Failover.lastAlive.Sub(t.call.answeredAt) <= commitTimeout
+	return t.saved.Answering != nil && !t.saved.Migration.IsPending() && t.call.Failover.lastAlive.Sub(t.call.answeredAt) <= commitTimeout
 }
 
 func (t *takeover) rejectInvite() {

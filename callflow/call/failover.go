@@ -36,6 +36,8 @@ type Custody interface {
 	Owner(ctx context.Context, call store.CallID) custody.Ownership
 	// Exists asks the site whether any node has a checkpoint of the call.
 	Exists(ctx context.Context, call store.CallID) (bool, error)
+	// State returns the checkpoint of any node's call, or nil. It does not wait, and may be stale.
+	State(call store.CallID) []byte
 	// Claim makes calls take over another node's call, if its checkpoint is accepted. It returns false if there is no such call.
 	Claim(ctx context.Context, calls custody.Calls, call store.CallID, accept func(state []byte) bool) (bool, error)
 }

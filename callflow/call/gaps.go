@@ -132,7 +132,7 @@ func (ch *Charge) restoreGaps(s *Snapshot) {
 // orphan notes since when a restored call has had no node. A node or a site that hands a call over has served it so far.
 func (ch *Charge) orphan(s *Snapshot, signs ending.Signs) {
 	since := signs.UnservedSince(ch.call.Now())
-	if !s.Migration.pending() && ch.call.Node.Replication.Run(s.Call.Node, s.Run).Alive {
+	if !s.Migration.IsPending() && ch.call.Node.Replication.Run(s.Call.Node, s.Run).Alive {
 		since = ch.call.Now()
 	}
 	if s.Migration.Offered == 0 {

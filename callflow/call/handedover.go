@@ -30,7 +30,7 @@ func (t *takeover) creditOldNode() {
 // does not count, because that node has taken the call back and settled it.
 func (t *takeover) bye() (_ signaling.End, got bool) {
 	ended, is := errors.AsType[*signaling.EndedError](t.err)
-	if !is || t.saved.Handover == "" || t.saved.Migration.pending() {
+	if !is || t.saved.Handover == "" || t.saved.Migration.IsPending() {
 		return signaling.End{}, false
 	}
 	end := ended.End

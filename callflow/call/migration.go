@@ -38,7 +38,8 @@ type Migration struct {
 	Offered time.Duration `json:"Offered,omitempty"`
 }
 
-func (m Migration) pending() bool { return !m.LastAlive.IsZero() }
+// IsPending reports whether the endpoint has yet to accept the new site.
+func (m Migration) IsPending() bool { return !m.LastAlive.IsZero() }
 
 // Migrated returns the checkpoint from which another site takes the call over. It sets m.Term and m.Earlier.
 func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {

@@ -137,7 +137,7 @@ func (t *takeover) route() PhoneFlow {
 			return flow
 		}
 	}
-	if old.Restarted && s.Dialog.Network == "UDP" && t.attempted.IsSet() && !s.Migration.pending() {
+	if old.Restarted && s.Dialog.Network == "UDP" && t.attempted.IsSet() && !s.Migration.IsPending() {
 		return PhoneFlow{Node: s.Call.Node}
 	}
 	if node := t.scouted.Load(); node != nil {

@@ -74,7 +74,7 @@ func (t *takeover) run() {
 	c, m := t.call, t.saved.Migration
 	count := c.Node.Outcomes.begin(runID{t.saved.Call.Node, t.saved.Run}, t.saved.Handover)
 	defer func() { t.attempted.Set(); count(t.outcome) }()
-	if m.pending() {
+	if m.IsPending() {
 		t.report = c.Node.Replication.Adopter.Attempt(c.Row.ID, m)
 		defer func() {
 			if t.outcome != moved {
@@ -96,7 +96,7 @@ func (t *takeover) decide() {
 	e := ownership.Restored{
 		Ringing: s.Ringing != nil, Unanswered: t.mayBeUnanswered(), NoGrace: s.NoGrace, Internal: s.Dialog.Network == signaling.Internal,
 		Timeout:   cmp.Or(t.call.Node.Replication.Timeout, RecoveryTimeout),
-		Migrating: s.Migration.pending(), WithAddress: s.Migration.WithAddress,
+		Migrating: s.Migration.IsPending(), WithAddress: s.Migration.WithAddress,
 	}
 	if s.Migration.Offered > 0 {
 		e.OfferEnds = s.Migration.LastAlive.Add(s.Migration.Offered)
@@ -109,7 +109,7 @@ func (t *takeover) decide() {
 // predecessor describes the node of a snapshot. Any goroutine may call it.
 func (r Replication) predecessor(s *Snapshot) ownership.Predecessor {
 	run := r.Run(s.Call.Node, s.Run)
-	siteAlive := s.Migration.pending() && r.Adopter.Alive(s.Migration.From)
+	siteAlive := s.Migration.IsPending() && r.Adopter.Alive(s.Migration.From)
 	return ownership.Predecessor{Alive: run.Alive, Restarted: run.Restarted, SiteAlive: siteAlive}
 }
 
@@ -150,7 +150,7 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 func (t *takeover) reached() {
 	c, s, message := t.call, t.saved, "failover: call taken over"
 	t.outcome = moved
-	if s.Migration.pending() {
+	if s.Migration.IsPending() {
 		t.report(true)
 		t.noteAccepted()
 		s.outrankOldSite()

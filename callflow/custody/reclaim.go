@@ -54,6 +54,14 @@ func (c *Custody) Exists(ctx context.Context, call store.CallID) (exists bool, e
 	return exists, err
 }
 
+// State returns the checkpoint of any node's call, or nil. It may be stale.
+func (c *Custody) State(call store.CallID) []byte {
+	if _, d := c.peek(call); d.Version > 0 {
+		return c.open(d)
+	}
+	return nil
+}
+
 func (c *Custody) owner(ctx context.Context, call store.CallID) (Ownership, registry.Dialog) {
 	if c.config.Group.Sync(ctx) != nil {
 		return Unknown, registry.Dialog{}

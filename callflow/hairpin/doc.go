@@ -15,6 +15,10 @@
 // The two calls have a checkpoint each, and may fail over to different nodes. The node with the outbound call claims the inbound
 // one and re-INVITEs it; the inbound call only waits.
 //
+// No endpoint can refuse that takeover, and the old node may only be cut off. So a hairpin follows its caller: it moves only after
+// that call has moved or ended, and the old node takes both back together. Otherwise the parties would talk on through the old hairpin,
+// while an idle copy is charged in its place.
+//
 //	hairpin.go    the outbound call's INVITE, and its admission
 //	end.go        the part that links the two calls, and passes hold, identities and outages on
 //	claim.go      lets another party take the hairpin's place in a bridge

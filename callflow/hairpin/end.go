@@ -20,6 +20,7 @@ type end struct {
 	service *Service
 	call    *call.Call
 	peer    store.CallID // empty while an outbound call rings
+	origin  nodeRun      // that a restored call comes from
 
 	callerCodecs offeranswer.Codecs
 	holdsOther   bool
@@ -33,10 +34,11 @@ type end struct {
 	reinvited call.Latch // after a failover
 	replaced  call.Latch // see Replaced
 	held      atomic.Bool
-	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
-	ourFault  atomic.Pointer[time.Time]  // see OurFaultBeyond
-	beyond    atomic.Pointer[time.Time]  // the beginning of the other end's outage
-	orphaned  atomic.Pointer[time.Time]  // when the other end was found to have ended at another node
+	caller    atomic.Pointer[store.CallID] // as in Saved
+	use       atomic.Pointer[roster.Use]   // of an inbound call; see Declare
+	ourFault  atomic.Pointer[time.Time]    // see OurFaultBeyond
+	beyond    atomic.Pointer[time.Time]    // the beginning of the other end's outage
+	orphaned  atomic.Pointer[time.Time]    // when the other end was found to have ended at another node
 }
 
 func (s *Service) attach(c *call.Call) *end {
@@ -120,6 +122,7 @@ func (e *end) Handle(event call.Event) bool {
 	}
 	e.leftBridge = before.Participant != "" && party.Participant != before.Participant
 	e.peerParty = party
+	e.noteCaller(party)
 	other, customer := e.other(), member.Of(e.call).Room().CustomerID
 	// The INVITE has named the first caller, as its originator chose.
 	if first := before.Participant == ""; other == nil || first && e.call.Outgoing() || member.Of(e.call).Policy().AppControlled && first {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -22,19 +24,83 @@ var (
 // Saved is a hairpin's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
 	Hairpin store.CallID `json:"Hairpin,omitempty"` // the call at the other end
+	// Caller is the call that an outbound end talks to in its bridge, if the same node has it.
+	Caller store.CallID `json:"HairpinCaller,omitempty"`
+}
+
+// nodeRun names a run of a node.
+type nodeRun struct {
+	node        store.Place
+	incarnation int64
 }
 
 // Restore lets a call that fails over find its other end, if it has one.
 func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
-	if err == nil && saved.Hairpin != "" {
-		s.attach(c).peer = saved.Hairpin
+	if err != nil || saved.Hairpin == "" {
+		return err
 	}
-	return err
+	e := s.attach(c)
+	e.peer = saved.Hairpin
+	if cp.Handover == "" && !cp.Migration.IsPending() {
+		e.caller.Store(&saved.Caller)
+		e.origin = nodeRun{cp.Call.Node, cp.Run}
+	}
+	return nil
 }
 
-func (e *end) Save() any { return Saved{e.peer} }
+func (e *end) Save() any { return Saved{e.peer, e.callerID()} }
+
+func (e *end) callerID() store.CallID { return *cmp.Or(e.caller.Load(), new(store.CallID)) }
+
+// maxChain exceeds the number of hairpins that a call can pass. Transfers could join them to a circle.
+const maxChain = 16
+
+// Leader returns the call that decides which node has the given one. For either end of a hairpin that is its first caller, if this
+// node has that call. Any other call decides for itself.
+func Leader(node *call.Node, id store.CallID) store.CallID {
+	next := id
+	for range 2 * maxChain {
+		c := node.Calls.Get(next)
+		if c == nil {
+			break
+		}
+		switch e, found := call.Find[*end](c); {
+		case !found:
+			return next
+		case c.Outgoing():
+			next = e.callerID()
+		default:
+			next = e.peer
+		}
+	}
+	return id
+}
+
+// noteCaller keeps the party of an outbound end's bridge. Two outbound ends in one bridge must not wait for each other.
+func (e *end) noteCaller(party roster.Party) {
+	if !e.call.Outgoing() {
+		return
+	}
+	var caller store.CallID
+	if c := member.Of(e.call).CallOf(party.Participant); c != nil && (!c.Outgoing() || Other(c) == nil) {
+		caller = c.Row.ID
+	}
+	if caller != e.callerID() {
+		e.caller.Store(&caller)
+		e.call.Failover.Save()
+	}
+}
+
+// callerStays reports whether the caller's checkpoint is still that of the hairpin's old node.
+func (e *end) callerStays() bool {
+	if e.callerID() == "" {
+		return false
+	}
+	cp, err := call.ReadCheckpoint(e.call.Node.Replication.Custody.State(e.callerID()))
+	return err == nil && e.origin == nodeRun{cp.Call.Node, cp.Run}
+}
 
 // Recover connects the two ends again, at the node that has the outbound call.
 func (e *end) Recover(st leg.State) error {
@@ -64,9 +130,14 @@ func (e *end) endIfOrphaned(now time.Time) {
 	}
 }
 
-// reinvite brings the inbound call to this node, and then resumes the outbound one.
+// reinvite waits for the caller, brings the inbound call to this node, and then resumes the outbound one.
 func (e *end) reinvite(ctx context.Context, st leg.State) error {
 	c := e.call
+	for e.callerStays() {
+		if err := await(ctx, c, c.Node.Clock.After(claimInterval)); err != nil {
+			return err
+		}
+	}
 	for {
 		switch peer := e.other(); {
 		case peer == nil:

@@ -61,3 +61,6 @@ func (s *Service) CallOf(id store.ParticipantID) *call.Call {
 	}
 	return nil
 }
+
+// CallOf is Service.CallOf, at the member's node.
+func (m *Member) CallOf(id store.ParticipantID) *call.Call { return m.service.CallOf(id) }

@@ -7,11 +7,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/chaos/check"
+	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/run"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv"
@@ -112,10 +114,13 @@ users:
     dan: acme at a-1 via tls
     gus: acme at b-1
     hal: acme at a-1 via tcp
+    ida: globex at a-1 via tcp
+    joe: acme at a-1 via nat
   episodes:
     - at 1s: ann dials bob, bob answers, 66s, ann hangs up
     - at 1s: cid dials dan, dan answers, 66s, cid hangs up
     - at 1s: gus dials hal, hal answers, 66s, gus hangs up
+    - at 1s: ida dials joe, joe answers, 66s, ida hangs up
 lasts: 72s
 faults:
   - at 6s for 50s: part a-1 a-2
@@ -129,10 +134,15 @@ func TestFailedTakeoverEndsNoCallOfANodeWithoutQuorum(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range runScenario(t, s, run.Budgets(s), []string{check.Money, check.Crashes}).Users.Episodes {
+	users := runScenario(t, s, run.Budgets(s), []string{check.Money, check.Crashes, check.Office, check.Charges}).Users
+	for _, e := range users.Episodes {
 		if e.Loss != nil || len(e.Steps) != len(e.Plan) {
 			t.Errorf("the call of %s has not lasted until its hang-up: %+v", e.Plan[0].Actor, e.Loss)
 		}
+	}
+	// The checker would excuse a short charge after so long a cut.
+	if !slices.ContainsFunc(users.Charges, func(c history.Charge) bool { return c.Payer == "joe" && c.Lasted >= 60*time.Second }) {
+		t.Errorf("the call between two customers is not charged in full: %+v", users.Charges)
 	}
 }
 
