@@ -136,8 +136,8 @@ func TestFailedTakeoverEndsNoCallOfANodeWithoutQuorum(t *testing.T) {
 	}
 	users := runScenario(t, s, run.Budgets(s), []string{check.Money, check.Crashes, check.Office, check.Charges}).Users
 	for _, e := range users.Episodes {
-		if e.Loss != nil || len(e.Steps) != len(e.Plan) {
-			t.Errorf("the call of %s has not lasted until its hang-up: %+v", e.Plan[0].Actor, e.Loss)
+		if e.Loss != nil || len(e.Steps) != len(e.Episode.Steps) {
+			t.Errorf("the call of %s has not lasted until its hang-up: %+v", e.Episode.Steps[0].Actor, e.Loss)
 		}
 	}
 	// The checker would excuse a short charge after so long a cut.
