@@ -41,7 +41,8 @@ func TestPartiesRejoinAfterAFailedTakeoverOnly(t *testing.T) {
 				}
 			}
 			state := &roster.ParticipantState{Role: store.RoleSpeaker, Open: true, Connected: true}
-			_, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: state.Role, Participant: "q", Kind: store.KindMain, Epoch: 2, State: state})
+			a := Admission{Room: h.room, Role: state.Role, Participant: "q", Kind: store.KindMain, Epoch: 2, State: state}
+			_, err := h.host.Admit(t.Context(), a)
 			if !errors.Is(err, c.want) {
 				t.Fatalf("the other party rejoins with %v, want %v", err, c.want)
 			}
