@@ -13,6 +13,8 @@ const (
 	reclaimDelay = time.Second
 	// confirmTime bounds the wait for a confirmation. Without a quorum, the old owner cannot take the call back either.
 	confirmTime = 2 * time.Second
+	// catchUpTime bounds the wait for the group's current state, before a call counts as lost.
+	catchUpTime = time.Second
 )
 
 // Ownership is the group's view of who owns one of this node's calls.
@@ -106,6 +108,8 @@ func (c *Custody) Confirm(call store.CallID) bool {
 // findings is the result of checking this node's calls against the group's state.
 type findings struct {
 	gone      bool // the site still counts this node as failed, and gives it no calls
+	caughtUp  bool // the node has just caught up with the group, or tried to
+	doubtful  bool // a call seems to have moved, but the state is not current
 	lost      []registry.Dialog
 	reclaimed []registry.Dialog
 	contested []contest
@@ -149,6 +153,9 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 			e.contested = c.config.Clock.Now()
 		}
 		found.contested = append(found.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
+		return false
+	case !found.caughtUp: // a node also confirms a takeover before it gives the call up, and that may follow in the log
+		found.doubtful = true
 		return false
 	}
 	c.lose(call)

@@ -70,6 +70,27 @@ func TestStalledNodeDropsAReachedCall(t *testing.T) {
 	})
 }
 
+// A node confirms a takeover before it gives the call up. The old node passes that state while it catches up with the Raft log.
+func TestOldNodeKeepsACallThatOnlyItsStaleLogShowsAsMoved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		past, _, pastB := stalled(t, true)
+		pastB.stop()
+		s, a, b := stalled(t, true)
+		b.custody.Release("1")
+		synctest.Wait()
+		a.stale.Store(past.state)
+		a.catchesUp = true
+		a.fresh.Store(true)
+		a.thaw()
+		s.is("1", "a:reclaimed")
+		if len(a.lost) != 0 {
+			t.Errorf("a has dropped %v", a.lost)
+		}
+		a.stop()
+		b.stop()
+	})
+}
+
 // A restarted node gets a call while its Raft log still names an owner from two takeovers ago.
 func TestTakeoverSurvivesAStaleLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

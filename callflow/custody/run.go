@@ -37,7 +37,7 @@ func (c *Custody) Run(ctx context.Context, calls Calls) error {
 	slots := make(chan struct{}, takeAtOnce)
 	for ctx.Err() == nil {
 		changed := c.config.Group.Changed()
-		due, reclaim := c.scan(calls)
+		due, reclaim := c.scan(ctx, calls, false)
 		for _, d := range reclaim {
 			taking.Go(func() { c.reclaim(ctx, d) })
 		}
@@ -80,11 +80,11 @@ func (c *Custody) pause(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// scan reads the group's state, and returns the calls to take over now and those to reclaim.
-func (c *Custody) scan(calls Calls) (due, reclaim []registry.Dialog) {
+// scan reads the group's state, and returns the calls to take over now and those to reclaim. caughtUp is as in findings.
+func (c *Custody) scan(ctx context.Context, calls Calls, caughtUp bool) (due, reclaim []registry.Dialog) {
 	current := c.config.Sealer.Current()
 	var orphans []registry.Dialog
-	var found findings
+	found := findings{caughtUp: caughtUp}
 	err := c.config.Group.View(func(s *registry.State) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -105,8 +105,22 @@ func (c *Custody) scan(calls Calls) (due, reclaim []registry.Dialog) {
 		c.config.Logger.Debug("reading the site's replicated calls failed", "error", err)
 		return nil, nil
 	}
+	if found.doubtful {
+		found.contested = nil // the next scan decides them, together with the calls that they depend on
+		c.settle(found, calls)
+		c.catchUp(ctx)
+		more, reclaim := c.scan(ctx, calls, true)
+		return append(due, more...), reclaim
+	}
 	reclaim = c.settle(found, calls)
 	return append(due, c.dueOrphans(orphans)...), reclaim
+}
+
+// catchUp waits for the group's current state. If that fails, the stale one has to do.
+func (c *Custody) catchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, catchUpTime)
+	defer cancel()
+	_ = c.config.Group.Sync(ctx)
 }
 
 // grantedLate returns the calls that the group has given to this node after it had stopped waiting, with their former

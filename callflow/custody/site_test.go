@@ -39,6 +39,7 @@ type node struct {
 	self        registry.Instance
 	custody     *Custody
 	dumb        bool // others do not hear it
+	catchesUp   bool // Sync ends stale
 	mu          sync.Mutex
 	unavailable error        // what the group answers, having done nothing
 	deaf        error        // what the group answers, having done it
@@ -158,6 +159,9 @@ func (n *node) TakeDialog(_ context.Context, call string, from registry.Instance
 func (n *node) Sync(context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.catchesUp {
+		n.stale.Store(nil)
+	}
 	return n.unavailable
 }
 
