@@ -194,6 +194,7 @@ func (t *takeover) unreached(hungUp bool) {
 		}
 		c.Step("take-over", Failed, t.refusal()+" after "+after)
 		defer t.sendBye()
+		defer c.Failover.discard() // before the BYE's timeout: an old node that returns meanwhile would take the call for moved
 	}
 	// If that node failed before this one started, only its own journal knows how long the stay lasted, and its next run settles it.
 	// The checkpoint of an absent endpoint knows better.
