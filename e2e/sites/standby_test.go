@@ -140,7 +140,8 @@ func siteOutages(others ...string) []outage {
 		keepsCalls("cut-from-sites-and-database", func(t *trial) { t.cutOff(lasts, true, all...) }),
 		{name: "frozen", cause: func(t *trial) { t.freezeSite("alpha") }},
 		keepsCalls("cut-one-way", func(t *trial) { t.cutOff(lasts, false, all...) }),
-		{name: "cut-from-callers-too", cause: func(t *trial) { t.cutOff(lasts, true, append(all, lab.Public)...) }},
+		{name: "cut-from-callers-too", cause: func(t *trial) { t.cutOff(lasts, true, append(all, lab.Public)...) },
+			repair: func(t *trial) { t.awaitTrust(t.farNode) }}, // its calls end seconds after the cut
 		keepsCalls("flapping", func(t *trial) {
 			for _, d := range []time.Duration{3 * time.Second, 5 * time.Second, 8 * time.Second} {
 				t.cutOff(d, true, all...)
@@ -149,6 +150,16 @@ func siteOutages(others ...string) []outage {
 			}
 		}),
 	}
+}
+
+// awaitTrust waits until a node takes all sites for up. During a hold-down, its new callers may get local conferences.
+func (w *world) awaitTrust(node string) {
+	w.Helper()
+	w.untilAtMost(2*time.Minute, node+" trusts all sites", func() bool {
+		var sites []v1.Site
+		w.must(json.Unmarshal([]byte(w.do(node, "sites", "list", "-o", "json")), &sites))
+		return !slices.ContainsFunc(sites, func(s v1.Site) bool { return !s.Own && s.Verdict != "up" })
+	})
 }
 
 func TestStandbyOfThreeSites(t *testing.T) { testStandby(t, 3, 2, 1) }
