@@ -37,6 +37,8 @@ type keeping struct {
 
 	hidden     []store.CallID // State does not return these
 	stateReads int
+
+	confirmations atomic.Int32
 }
 
 type keeper struct {
@@ -98,6 +100,7 @@ func (k keeper) Replicated(ctx context.Context, id store.CallID) bool {
 func (k keeper) IsReplicated(store.CallID) bool { return !k.leaderless() }
 
 func (k keeper) Confirm(call store.CallID) bool {
+	k.confirmations.Add(1)
 	return k.Owner(context.Background(), call) == custody.Mine
 }
 
@@ -408,6 +411,32 @@ func TestNobodyKnowsWhenTheCallerLeft(t *testing.T) {
 	}
 	p.must(phone.Hangup(ctx))
 	p.eventually("the node that has it settles it", func() bool { return len(p.xdrs()) == 1 })
+}
+
+// The old node may only be cut off. It drops its call if it ever sees that the other one has confirmed.
+func TestFailedTakeoverIsReleasedWithoutAConfirmation(t *testing.T) {
+	t.Parallel()
+	impatient := nodeSetting{node: "b", apply: func(c *Config) { c.Cluster.Replication.Timeout = time.Second }}
+	p := newPair(t, 100*money.Unit, impatient)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	silent, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	p.must(err)
+	defer silent.Close()
+	phone := p.dial(ctx, 0, "a", baresip.Options{})
+	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
+	k, _ := p.kept()
+	k.Dialog.Peer = silent.LocalAddr().(*net.UDPAddr).AddrPort()
+	k.Dialog.RemoteTarget = "sip:silent@" + k.Dialog.Peer.String()
+	state, err := json.Marshal(k)
+	p.must(err)
+	p.takeThese(ctx, "b", map[store.CallID][]byte{k.Call.ID: state})
+	p.eventually("it is given up", func() bool { return p.nodes["b"].engine.Calls() == 0 })
+	if n := p.site.confirmations.Load(); n != 0 || p.nodes["b"].engine.Node.Outcomes.Totals().Unreached != 1 {
+		t.Errorf("%d confirmations; %+v", n, p.nodes["b"].engine.Node.Outcomes.Totals())
+	}
+	p.must(phone.Hangup(ctx))
+	p.eventually("no checkpoint is left", func() bool { return len(p.states()) == 0 && p.nodes["a"].engine.Calls() == 0 })
 }
 
 // A node without a free port ends a call that it takes over, and notifies the caller.

@@ -134,7 +134,7 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.RejectInvite:
 		t.rejectInvite()
 	case ownership.Confirm:
-		return ownership.Confirmed{Granted: f.custody().Confirm(t.call.Row.ID)}
+		return ownership.Confirmed{Granted: t.confirm()}
 	case ownership.Resume:
 		t.reached()
 	case ownership.GiveUp:
@@ -145,6 +145,16 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 		t.unmigrated(e)
 	}
 	return nil
+}
+
+// confirm reports whether the call is still this node's, and makes the takeover final. A failover that has failed stays tentative until
+// its checkpoint is released. Otherwise an old node that returns between those two Raft entries would drop a call that it still serves.
+func (t *takeover) confirm() bool {
+	f := &t.call.Failover
+	if t.err != nil && t.saved.Handover == "" {
+		return f.askOwner() != ownership.OtherNode
+	}
+	return f.custody().Confirm(t.call.Row.ID)
 }
 
 func (t *takeover) reached() {
@@ -194,7 +204,7 @@ func (t *takeover) unreached(hungUp bool) {
 		}
 		c.Step("take-over", Failed, t.refusal()+" after "+after)
 		defer t.sendBye()
-		defer c.Failover.discard() // before the BYE's timeout: an old node that returns meanwhile would take the call for moved
+		defer c.Failover.discard() // before the BYE's timeout, or an old node that returns meanwhile could take the call back
 	}
 	// If that node failed before this one started, only its own journal knows how long the stay lasted, and its next run settles it.
 	// The checkpoint of an absent endpoint knows better.

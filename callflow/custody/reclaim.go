@@ -154,7 +154,7 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		}
 		found.contested = append(found.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
 		return false
-	case !found.caughtUp: // a node also confirms a takeover before it gives the call up, and that may follow in the log
+	case !found.caughtUp: // a node of 0.2.0 also confirms a failover before it gives the call up, and that may follow in the log
 		found.doubtful = true
 		return false
 	}

@@ -70,7 +70,7 @@ func TestStalledNodeDropsAReachedCall(t *testing.T) {
 	})
 }
 
-// A node confirms a takeover before it gives the call up. The old node passes that state while it catches up with the Raft log.
+// A node of 0.2.0 confirms a failover before it gives the call up. The old node passes that state while it catches up with the Raft log.
 func TestOldNodeKeepsACallThatOnlyItsStaleLogShowsAsMoved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		past, _, pastB := stalled(t, true)
