@@ -297,10 +297,9 @@ func TestNodeGetsTheRosterWhenItsCallerReturnsToAKeptSeat(t *testing.T) {
 	back.knows(t, "both are in", func(r *roster.Roster) bool { return r.Len() == 2 })
 }
 
-// The first roster that the node gets may already differ from what the caller has brought, as if the focus had yet to learn that.
-func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
-	var lost atomic.Bool
-	hs := newHallsWith(t, func(c *Config, _ *Spec) {
+// newLossyHalls has the nodes "home" and "2", between which roster updates are lost while the flag is set.
+func newLossyHalls(t *testing.T, lost *atomic.Bool) *halls {
+	return newHallsWith(t, func(c *Config, _ *Spec) {
 		tell := c.Notify
 		c.Notify = func(ctx context.Context, node store.Place, n Update) error {
 			if lost.Load() {
@@ -309,6 +308,41 @@ func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 			return tell(ctx, node, n)
 		}
 	}, "home", "2")
+}
+
+// The caller's own key explains why the first roster lacks the mute that it has brought.
+func TestCallerUnmutesBeforeItsNodeHasTheMainRoster(t *testing.T) {
+	var lost atomic.Bool
+	hs := newLossyHalls(t, &lost)
+	first, w := hs.join("first", "home", "home", 7, nil), hs.join("a", "2", "2", 8, nil)
+	w.local = true
+	toggle := func() {
+		w.caller.Key('*')
+		w.caller.Key('6')
+	}
+	toggle()
+	w.knows(t, "it is muted", func(r *roster.Roster) bool { return r.Member("a").Muted })
+	lost.Store(true)
+	w = hs.join("a", "2", "home", 7, w)
+	for _, muted := range []bool{false, true, false} {
+		toggle()
+		first.knows(t, "the key toggles", func(r *roster.Roster) bool { return r.Member("a").Muted == muted })
+	}
+	lost.Store(false)
+	hs.join("third", "home", "home", 7, nil)
+	w.knows(t, "all are in", func(r *roster.Roster) bool {
+		hs.all[first.seat.Conference().row.Focus].clock.Advance(notifyRetryPause)
+		return r.Len() == 3
+	})
+	if !w.mode().Speaks {
+		t.Error("it is not heard")
+	}
+}
+
+// The first roster that the node gets may already differ from what the caller has brought, as if the focus had yet to learn that.
+func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
+	var lost atomic.Bool
+	hs := newLossyHalls(t, &lost)
 	back, main := returnsToKeptSeat(t, hs, func() { lost.Store(true) })
 	if err := main.Do(Command{Verb: CloseBreakout, By: By{API: "test"}}); err != nil {
 		t.Fatal(err)

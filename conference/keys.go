@@ -90,7 +90,7 @@ func (c *Caller) press(digit byte) *Command {
 	if want != nil {
 		*want = c.by(*want)
 		if action == store.ActionMuteSelf { // does not wait for the focus, which may be another node
-			c.mutes = want.On
+			c.mutes, c.unmutes = want.On, !want.On
 			c.port.SetMode(b.modeOf(c))
 		}
 	}
@@ -104,7 +104,7 @@ func (c *Caller) member() *roster.Member {
 	}
 	m := &roster.Member{Role: c.role}
 	if had := c.priorState; had != nil {
-		m.Muted, m.MutedByModerator, m.HandRaised, m.Whisper = had.Muted, had.MutedByModerator, had.HandRaised, had.Whisper
+		m.Muted, m.MutedByModerator, m.HandRaised, m.Whisper = had.Muted && !c.unmutes, had.MutedByModerator, had.HandRaised, had.Whisper
 		m.Placement = had.Placement
 	}
 	return m

@@ -69,6 +69,7 @@ func (b *Branch) outdated(c *Caller) bool {
 	st, known := c.view.roster.StateOf(c.id)
 	if c.bridging {
 		st, known = *c.priorState, true
+		st.Muted = st.Muted && !c.unmutes
 	}
 	kept := b.last().roster.Member(c.id)
 	return known && kept != nil && (len(kept.Lacks(st)) > 0 || b.last().roster.Misplaces(kept, st))
