@@ -36,7 +36,7 @@ type Caller struct {
 	port      *mixer.Port
 	lastState *roster.ParticipantState // last sent to stateUpdates, or nil
 	bridging  bool                     // it comes from a local conference, and this one has decided nothing about it since
-	unmutes   bool                     // its last mute key here was an unmute, so the mute of priorState no longer holds
+	unmutes   bool                     // it asks to be unmuted, which overrides a mute in priorState
 	arrived   time.Time                // when it joined
 	callerSettings
 }
